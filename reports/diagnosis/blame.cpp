@@ -1,7 +1,11 @@
 #include "reports/diagnosis/blame.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <tuple>
+#include <limits>
+
+#include "reports/record/numbers.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -27,40 +31,62 @@ bool involves(const FaultFact& fault, const ReplicaFacts& replica) {
   return ends.hits(replica.host);
 }
 
-bool is_suspect(const FaultFact& fault, const RunResult& run, Suspects suspects) {
-  return fault.breaks && fault.began_ns >= 0 &&
-         (suspects == Suspects::all ||
-          std::ranges::count(run.sends, fault.target, &SendsReport::producer) == 0);
+// Equal faults differ by their time since the plan was armed.
+std::string fault_text(const FaultFact& fault, const RunResult& run) {
+  const auto name = [](const FaultFact& each) { return each.what() + " on " + each.target; };
+  return std::ranges::count(run.faults, name(fault), name) == 1
+             ? name(fault)
+             : fmt::format("{} at {}", name(fault),
+                           duration_text(fault.began_ns - run.health.phases.inject_ns));
 }
 
 }  // namespace
 
-const FaultFact* worst_fault_beyond_producers(const RunResult& run) {
-  const FaultFact* worst = nullptr;
-  for (const FaultFact& fault : run.faults) {
-    if (!is_suspect(fault, run, Suspects::beyond_producers)) continue;
-    if (worst == nullptr || fault.outlasts(*worst)) worst = &fault;
+FaultIndices suspects_until(const RunResult& run, std::int64_t time_ns, Suspects suspects) {
+  FaultIndices all;
+  for (std::size_t i = 0; i < run.faults.size(); ++i) {
+    const FaultFact& fault = run.faults[i];
+    const bool hits_producer =
+        fault.breaks && std::ranges::contains(run.sends, fault.target, &SendsReport::producer);
+    if (fault.began_ns >= 0 && fault.began_ns <= time_ns &&
+        (suspects == Suspects::all || !hits_producer))
+      all.push_back(i);
   }
-  return worst;
+  return all;
 }
 
-const FaultFact* fault_in_effect(const RunResult& run, std::int64_t time_ns, Suspects suspects) {
-  const auto rank = [time_ns](const FaultFact& fault) {
-    const bool stops_writes =
-        !fault.rto_fault_ns || fault.began_ns + *fault.rto_fault_ns >= time_ns;
-    const bool active = is_active(fault, time_ns);
-    return std::tuple(stops_writes, active, active ? -fault.began_ns : end_of_effect(fault));
-  };
-  const FaultFact* best = nullptr;
-  for (const FaultFact& fault : run.faults) {
-    if (!is_suspect(fault, run, suspects) || fault.began_ns > time_ns) continue;
-    if (best == nullptr || rank(fault) > rank(*best)) best = &fault;
-  }
-  return best;
+bool any_fault(const FaultIndices& faults, const RunResult& run, const FaultTest& test) {
+  return std::ranges::any_of(
+      faults, [&](std::size_t i) { return run.faults.at(i).breaks && test(run.faults.at(i)); });
 }
 
-std::string fault_text(const char* prefix, const FaultFact* fault) {
-  return fault == nullptr ? "" : prefix + fault->what() + " on " + fault->target;
+bool every_fault(const FaultIndices& faults, const RunResult& run, const FaultTest& test) {
+  return any_fault(faults, run, test) && !any_fault(faults, run, std::not_fn(test));
+}
+
+std::string faults_text(const FaultIndices& faults, const RunResult& run) {
+  std::vector<std::string> names;
+  for (const std::size_t i : faults) names.push_back(fault_text(run.faults.at(i), run));
+  return in_a_list(names);
+}
+
+std::string blame_text(const Blame& blame, const RunResult& run) {
+  const FaultIndices faults = blame.faults();
+  if (faults.size() < 2) return faults_text(faults, run);
+  switch (blame.proof) {
+    case Blame::Proof::none: return faults_text(faults, run) + " (not tested separately)";
+    case Blame::Proof::needed: return faults_text(faults, run) + " together";
+    case Blame::Proof::adds: return faults_text(faults, run) + ", each of which adds to it";
+    case Blame::Proof::any_set: break;
+  }
+  std::vector<std::string> sets;
+  for (const FaultIndices& set : blame.sets)
+    sets.push_back(faults_text(set, run) + (set.size() > 1 ? " together" : ""));
+  return fmt::format("{}, each of which is enough", fmt::join(sets, " or "));
+}
+
+bool hits_storage(const FaultFact& fault) {
+  return fault.kind.starts_with("disk.") || fault.kind.starts_with("fs.");
 }
 
 bool stops_a_process(const FaultFact* fault) {
@@ -85,6 +111,36 @@ bool is_slave_at(const ReplicaFacts& replica, const RunResult& run, std::int64_t
 bool is_hit_at(const ReplicaFacts& replica, const RunResult& run, std::int64_t time_ns) {
   return std::ranges::any_of(run.faults, [&](const FaultFact& fault) {
     return fault.breaks && is_active(fault, time_ns) && involves(fault, replica);
+  });
+}
+
+std::string unelected_broker(const RunResult& run) {
+  if (!run.failover || run.loss.read || !run.fault_took_effect()) return "";
+  for (const ReplicaFacts& replica : run.replicas) {
+    const auto is_out = [&replica](const Exclusion& each) {
+      return each.broker == replica.broker && each.ended_ns < 0;
+    };
+    // A broker with an empty store registers under a new id.
+    const auto wiped_it = [&replica](const FaultFact& fault) {
+      return fault.kind == "disk.wipe" && fault.hits(replica.host) && fault.ended_ns >= 0;
+    };
+    const auto was_elected_since = [&](const Election& each) {
+      return each.serving_ns > run.fault()->began_ns;
+    };
+    const bool runs =
+        !is_hit_at(replica, run, std::numeric_limits<std::int64_t>::max()) && !replica.destroyed;
+    if (runs && std::ranges::none_of(run.failover->elections, was_elected_since) &&
+        (std::ranges::any_of(run.failover->exclusions, is_out) ||
+         std::ranges::any_of(run.faults, wiped_it)))
+      return replica.broker;
+  }
+  return "";
+}
+
+bool hits_master(const FaultFact& fault, const RunResult& run) {
+  const bool is_between = fault.target.contains(" from ") && hits_slave(fault, run);
+  return !is_between && std::ranges::any_of(run.replicas, [&](const ReplicaFacts& replica) {
+    return involves(fault, replica) && !is_slave_at(replica, run, fault.began_ns);
   });
 }
 

@@ -1,10 +1,13 @@
-// Chooses the fault that explains a symptom, and relates it to the brokers.
+// Lists the faults that can have caused a symptom, and relates them to the brokers. One run cannot
+// tell which of several faults it was, so nothing here chooses between them.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "reports/record/run_result.hpp"
+#include "reports/record/trials.hpp"
 
 namespace drydock::reports {
 
@@ -12,17 +15,20 @@ namespace drydock::reports {
 // consumer does.
 enum class Suspects : bool { beyond_producers, all };
 
-// Returns the fault to blame for what happened at that time, or null if none had begun. A fault
-// since which nothing was acknowledged comes first, then the earliest one that had not ended, and
-// then the one that ended last.
-const FaultFact* fault_in_effect(const RunResult& run, std::int64_t time_ns,
-                                 Suspects suspects = Suspects::beyond_producers);
+// Returns the faults and operator's steps that had begun by that time.
+FaultIndices suspects_until(const RunResult& run, std::int64_t time_ns,
+                            Suspects suspects = Suspects::beyond_producers);
 
-// Returns the fault with the longest outage among those that hit more than a producer, or null.
-const FaultFact* worst_fault_beyond_producers(const RunResult& run);
+// These two functions ignore the steps that only react to a fault. Both return false if there is
+// nothing else.
+using FaultTest = std::function<bool(const FaultFact&)>;
+bool any_fault(const FaultIndices& faults, const RunResult& run, const FaultTest& test);
+bool every_fault(const FaultIndices& faults, const RunResult& run, const FaultTest& test);
 
-// Returns "host.power-loss on h" after the prefix, or an empty string if `fault` is null.
-std::string fault_text(const char* prefix, const FaultFact* fault);
+// Returns a text such as "host.power-loss on h and process.kill on b".
+std::string faults_text(const FaultIndices& faults, const RunResult& run);
+// Names the faults, and says how they combine. It returns an empty string if there are none.
+std::string blame_text(const Blame& blame, const RunResult& run);
 
 // Returns true if another broker of the group was its latest master at that time.
 bool is_slave_at(const ReplicaFacts& replica, const RunResult& run, std::int64_t time_ns);
@@ -32,6 +38,17 @@ bool is_hit_at(const ReplicaFacts& replica, const RunResult& run, std::int64_t t
 
 // Returns true if the fault hit a broker that was a slave then, or a link of its host.
 bool hits_slave(const FaultFact& fault, const RunResult& run);
+
+// Returns true if the fault hit a broker that was no slave then, or a link of its host to others
+// than a slave.
+bool hits_master(const FaultFact& fault, const RunResult& run);
+
+// Returns a broker that runs at the end in a group without a master, and that no controller may
+// elect. It returns an empty string if there is none.
+std::string unelected_broker(const RunResult& run);
+
+// Returns true if the fault hits a disk or a file system.
+bool hits_storage(const FaultFact& fault);
 
 // Returns true if the fault ends or freezes a process. It must not be null.
 bool stops_a_process(const FaultFact* fault);

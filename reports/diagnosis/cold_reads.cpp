@@ -34,7 +34,8 @@ std::optional<RootCause> cold_reads_between(std::int64_t first_ns, std::int64_t 
                     "did not hold, and a read took {} on average",
                     broker.broker,
                     1e3 * static_cast<double>(disk->read_bytes) / static_cast<double>(length_ns),
-                    duration_text(disk->read_ns / std::max<std::int64_t>(disk->reads, 1)))};
+                    duration_text(disk->read_ns / std::max<std::int64_t>(disk->reads, 1))),
+        false};
   }
   return std::nullopt;
 }

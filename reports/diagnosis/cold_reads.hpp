@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "reports/diagnosis/causes.hpp"
+#include "reports/diagnosis/troubles.hpp"
 
 namespace drydock::reports {
 

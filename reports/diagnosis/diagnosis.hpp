@@ -3,10 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "reports/diagnosis/causes.hpp"
+#include "reports/diagnosis/troubles.hpp"
 #include "reports/record/drill_result.hpp"
 
 namespace drydock::reports {
@@ -34,18 +35,27 @@ std::string amount_text(Symptom symptom, std::int64_t amount);
 // Returns true if a harm of that length has lasted much longer than the run's outage.
 bool outlasts_outage(std::int64_t length_ns, const RunResult& run);
 
-// Says that writes never resumed, and whether that can concern only some of the topics.
+// Returns the time from the fault with the longest outage to the end of the load, or 0 if it is
+// not known.
+std::int64_t time_waited_ns(const RunResult& run);
+// Says that writes never resumed, for how long, and whether that can concern only some topics.
 std::string endless_outage_text(const RunResult& run);
 
 struct Diagnosis {
   Symptom symptom = Symptom::count_;
-  Cause cause = Cause::fault;
-  std::string text;  // One sentence without its full stop: what happened, and why.
+  std::string what;  // What happened.
+  RootCause root;
+  FaultIndices suspects;  // The faults that can have caused it.
   // False for what any fault brings with it, such as a few duplicates or the outage itself.
   bool notable = true;
-  bool has_cause = true;  // If false, the run supports none of the named causes.
+
+  // Returns the faults that the diagnosis names without an experiment.
+  Blame untested_blame() const;
+  // Returns one sentence without its full stop: what happened, and why.
+  std::string text(const Blame& blame, const RunResult& run) const;
 };
 std::vector<Diagnosis> diagnose(const RunResult& run);
+std::optional<Diagnosis> diagnosis_of(Symptom symptom, const RunResult& run);
 
 struct CellDiagnosis {
   const CellResult* cell = nullptr;
@@ -55,8 +65,5 @@ struct CellDiagnosis {
 // Returns the worst run for each symptom, of the cells with the user's own settings if there are
 // any. The pointers lead into `result`.
 std::vector<CellDiagnosis> diagnose(const DrillResult& result);
-
-// Returns the simulated remedy in `result`, or else the general advice, which may be empty.
-std::string remedy_of(const DrillResult& result, const Diagnosis& diagnosis);
 
 }  // namespace drydock::reports

@@ -8,9 +8,8 @@
 #include <optional>
 
 #include "reports/diagnosis/blame.hpp"
+#include "reports/diagnosis/broker_waits.hpp"
 #include "reports/diagnosis/cold_reads.hpp"
-#include "reports/record/numbers.hpp"
-#include "reports/waits/waits.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -18,15 +17,9 @@ namespace {
 // A shorter wait does not make a send fail; RocketMQ's shortest limit is waitTimeMillsInSendQueue.
 constexpr std::int64_t kFailingWaitNs = 200'000'000;
 
-// Returns false for a broker's background work, and for a slave that no send waits for. If such a
-// wait holds up a send, the sending thread has a wait of its own. Linux keeps 15 bytes of a name.
-bool can_delay_sends(const WaitFact& wait, const ReplicaFacts& broker, const RunResult& run) {
-  constexpr auto kBackground =
-      std::to_array<std::string_view>({"Flush", "StoreScheduled", "Reput", "BrokerControl",
-                                       "PullMessage", "QueryMessage", "Timer", "TransactionFlus"});
-  const auto is_worker = [&wait](std::string_view name) { return wait.worker.starts_with(name); };
-  return std::ranges::none_of(kBackground, is_worker) &&
-         (run.health.waits_for_slave || !is_slave_at(broker, run, wait.longest_began_ns));
+// Returns the longest wait of a broker that can have made these sends fail, or an empty string.
+std::string wait_during(const FailedSends& sends, const RunResult& run) {
+  return longest_broker_wait(run, {.longest_ns = kFailingWaitNs, .until_ns = sends.last_ns});
 }
 
 std::optional<RootCause> first_trouble(const FailedSends& sends, const RunResult& run,
@@ -67,22 +60,7 @@ bool needs_no_fault(const FailedSends& sends, const RunResult& run) {
   if (!unwritten_topic(sends, run).empty()) return true;
   const bool lasts =
       run.loss.acked == 0 || (got_response(sends) && !sends.status.contains("slave"));
-  return lasts && preceded_faults(sends, run) && longest_broker_wait(run, kFailingWaitNs).empty();
-}
-
-// Returns the fault that was in effect when these sends began to fail. If there was none, it
-// returns the one in the middle of their time.
-const FaultFact* fault_of(const FailedSends& sends, const RunResult& run) {
-  if (needs_no_fault(sends, run)) return nullptr;
-  const Suspects suspects = got_response(sends) ? Suspects::beyond_producers : Suspects::all;
-  const FaultFact* const first = fault_in_effect(run, sends.first_ns, suspects);
-  return first != nullptr ? first
-                          : fault_in_effect(run, (sends.first_ns + sends.last_ns) / 2, suspects);
-}
-
-RootCause with_fault(Cause cause, const std::string& text, const FailedSends& sends,
-                     const RunResult& run) {
-  return {cause, text + fault_text(text.empty() ? "of " : ", after ", fault_of(sends, run))};
+  return lasts && preceded_faults(sends, run) && wait_during(sends, run).empty();
 }
 
 RootCause cause_of_missing_copy(const FailedSends& sends, const RunResult& run) {
@@ -92,66 +70,68 @@ RootCause cause_of_missing_copy(const FailedSends& sends, const RunResult& run) 
   constexpr std::int64_t kCatchUpNs = 3'000'000'000;
   const std::int64_t joined_ns = run.health.slaves_joined_ns;
   const bool ended_on_joining = joined_ns >= 0 && sends.last_ns <= joined_ns + kCatchUpNs;
-  if (!root && ended_on_joining && fault_in_effect(run, sends.last_ns) == nullptr) {
-    return {Cause::cold_start, "the load began before a slave had connected"};
+  if (!root && ended_on_joining &&
+      !any_fault(suspects_until(run, sends.last_ns), run, &FaultFact::breaks)) {
+    return {Cause::cold_start, "the load began before a slave had connected", false};
   }
-  return root.value_or(
-      with_fault(Cause::missing_copy, "too few slaves confirmed a copy in time", sends, run));
+  return root.value_or(RootCause{Cause::missing_copy, "too few slaves confirmed a copy in time"});
 }
 
 RootCause cause_of_waiting(Cause cause, const FailedSends& sends, const RunResult& run) {
-  const std::string wait = longest_broker_wait(run, kFailingWaitNs);
+  const std::string wait = wait_during(sends, run);
   if (auto root = first_trouble(sends, run, {TroubleKind::failed_write})) return *root;
   if (auto root = cold_reads_between(sends.first_ns, sends.last_ns, run)) return *root;
   // A flush can also time out on a fast disk, as when the broker was frozen.
-  const FaultFact* const fault = fault_of(sends, run);
-  if (wait.empty() && (fault == nullptr ? cause == Cause::slow_disk : stops_a_process(fault)))
-    return with_fault(Cause::fault, "", sends, run);
-  if (!wait.empty()) return with_fault(cause, wait, sends, run);
+  const FaultIndices suspects = suspects_of(sends, run);
+  const auto stops = [](const FaultFact& fault) { return stops_a_process(&fault); };
+  if (wait.empty() &&
+      (suspects.empty() ? cause == Cause::slow_disk : any_fault(suspects, run, stops)))
+    return {};
+  if (!wait.empty()) return {cause, wait};
   // A master gives this remark for a slow append, and for an empty pool.
-  return with_fault(cause,
-                    sends.remark.contains("REJECTREQUEST")
-                        ? "the broker could not keep up, or its transient pool had no free buffer"
-                        : "the broker could not keep up",
-                    sends, run);
+  return {cause, sends.remark.contains("REJECTREQUEST")
+                     ? "the broker could not keep up, or its transient pool had no free buffer"
+                     : "the broker could not keep up"};
 }
 
 // These sends got no response at all.
 RootCause cause_of_silence(const FailedSends& sends, const RunResult& run) {
   using enum TroubleKind;
   if (!run.oom_kills.empty() && run.oom_kills.front().time_ns <= sends.last_ns) {
-    return {Cause::out_of_memory, "the OOM killer ended " + run.oom_kills.front().process};
+    return {Cause::out_of_memory, "the OOM killer ended " + run.oom_kills.front().process, false};
   }
   if (!run.refused_opens.empty()) {
     return {Cause::out_of_files,
-            run.refused_opens.front().process + " had reached its limit of open files"};
+            run.refused_opens.front().process + " had reached its limit of open files", false};
   }
   if (auto root = first_trouble(sends, run, {process_death, failed_start, second_master})) {
     return *root;
   }
-  const FaultFact* const fault = fault_of(sends, run);
-  if (fault != nullptr && fault->kind == "operator.wipe-write-permission") {
-    return with_fault(Cause::no_permission, "the topic was read-only", sends, run);
+  const FaultIndices suspects = suspects_of(sends, run);
+  const auto drains = [](const FaultFact& fault) {
+    return fault.kind == "operator.wipe-write-permission";
+  };
+  if (every_fault(suspects, run, drains)) {
+    return {Cause::no_permission, "the topic was read-only"};
   }
-  if (sends.status == "no-route" && fault == nullptr) {
+  if (sends.status == "no-route" && suspects.empty()) {
     return {Cause::missing_topic, "no broker had registered the topic as writable"};
   }
   // A client's time-out ends a send just before the master would report FLUSH_SLAVE_TIMEOUT. It
   // also closes the connection, which ends the other sends on it.
   if (sends.status != "timed-out" && sends.status != "connection-lost") {
-    return with_fault(Cause::fault, "", sends, run);
+    return {};
   }
   const auto copy_waits = static_cast<std::size_t>(RunProperty::copy_wait_lasts_to_deadline);
   if (run.properties.at(copy_waits).checked * 2 >= sends.count) {
     return cause_of_missing_copy(sends, run);
   }
-  const bool waited = !longest_broker_wait(run, kFailingWaitNs).empty() ||
-                      cold_reads_between(sends.first_ns, sends.last_ns, run);
-  if (waited &&
-      (fault == nullptr || fault->kind.starts_with("disk.") || fault->kind.starts_with("fs."))) {
+  const bool waited =
+      !wait_during(sends, run).empty() || cold_reads_between(sends.first_ns, sends.last_ns, run);
+  if (waited && !any_fault(suspects, run, std::not_fn(hits_storage))) {
     return cause_of_waiting(Cause::slow_disk, sends, run);
   }
-  return with_fault(Cause::fault, "", sends, run);
+  return {};
 }
 
 }  // namespace
@@ -186,19 +166,10 @@ bool got_response(const FailedSends& sends) {
   return std::ranges::count(kUnanswered, sends.status) == 0;
 }
 
-std::string longest_broker_wait(const RunResult& run, std::int64_t at_least_ns,
-                                std::int64_t total_ns) {
-  const WaitFact* longest = nullptr;
-  for (const WaitFact& wait : run.waits) {
-    const auto replica = std::ranges::find(run.replicas, wait.process, &ReplicaFacts::broker);
-    if (replica == run.replicas.end() || wait.longest_ns < at_least_ns || wait.total_ns < total_ns)
-      continue;
-    if (!can_delay_sends(wait, *replica, run)) continue;
-    if (longest == nullptr || wait.longest_ns > longest->longest_ns) longest = &wait;
-  }
-  if (longest == nullptr) return "";
-  return fmt::format("{} waited up to {} for {}", longest->process,
-                     duration_text(longest->longest_ns), describe(longest->place));
+FaultIndices suspects_of(const FailedSends& sends, const RunResult& run) {
+  if (needs_no_fault(sends, run)) return {};
+  return suspects_until(run, sends.last_ns,
+                        got_response(sends) ? Suspects::beyond_producers : Suspects::all);
 }
 
 RootCause cause_of(const FailedSends& sends, const RunResult& run) {
@@ -206,13 +177,13 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
   const std::string& status = sends.status;
   if (status == "message-illegal" && is_from_broker(sends, "length")) {
     return {Cause::message_too_large,
-            "the messages are larger than maxMessageSize or than a CommitLog file"};
+            "the messages are larger than maxMessageSize or than a CommitLog file", false};
   }
   if (status == "topic-not-exist" && is_from_broker(sends, "apply first")) {
-    return with_fault(Cause::missing_topic, "the master does not have the topic", sends, run);
+    return {Cause::missing_topic, "the master does not have the topic"};
   }
   if (status == "no-permission" && shows_read_only(sends)) {
-    return with_fault(Cause::no_permission, "the broker or topic was read-only", sends, run);
+    return {Cause::no_permission, "the broker or topic was read-only"};
   }
   if (status == "flush-slave-timeout" || status == "slave-not-available") {
     return cause_of_missing_copy(sends, run);
@@ -220,41 +191,37 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
   if (status == "flush-disk-timeout") return cause_of_waiting(Cause::slow_disk, sends, run);
   // A slave rejects a send with the same code as a busy master.
   if (status == "system-busy" && run.failover && !run.failover->elections.empty() &&
-      !preceded_faults(sends, run) && longest_broker_wait(run, kFailingWaitNs).empty()) {
+      !preceded_faults(sends, run) && wait_during(sends, run).empty()) {
     // Clients ask for their routes every 30 s. Only RocketMQ's own master can refuse sends for
     // good.
     const Election& last = run.failover->elections.back();
     const bool outlasts_route = run.missing_probes.contains(Probe::engine_events) &&
                                 last.serving_ns >= 0 &&
                                 sends.last_ns - last.serving_ns > 60'000'000'000;
-    return with_fault(Cause::fault,
-                      outlasts_route
-                          ? "the new master had no free buffer in its transient pool, or " +
-                                route_of(sends) + " was never renewed"
-                          : route_of(sends) + " still named a former master",
-                      sends, run);
+    return {Cause::bare_fault,
+            outlasts_route ? "the new master had no free buffer in its transient pool, or " +
+                                 route_of(sends) + " was never renewed"
+                           : route_of(sends) + " still named a former master"};
   }
   const auto is_earlier_demotion = [&sends](const FaultFact& fault) {
     return fault.kind == "operator.demote" && fault.began_ns >= 0 &&
            fault.began_ns <= sends.first_ns;
   };
   if (status == "system-busy" && std::ranges::any_of(run.faults, is_earlier_demotion) &&
-      longest_broker_wait(run, kFailingWaitNs).empty())
-    return with_fault(Cause::fault, route_of(sends) + " still named a former master", sends, run);
+      wait_during(sends, run).empty())
+    return {Cause::bare_fault, route_of(sends) + " still named a former master"};
   if (status == "system-busy" || sends.remark.contains("BUSY")) {
     return cause_of_waiting(Cause::broker_busy, sends, run);
   }
   if (!got_response(sends)) return cause_of_silence(sends, run);
   if (auto root = first_trouble(sends, run, {disk_full, failed_write})) return *root;
   for (const auto& [broker, percent] : run.health.disk_used_percent) {
-    if (percent == 100) return {Cause::disk_full, fmt::format("the disk of {} was full", broker)};
+    if (percent == 100)
+      return {Cause::disk_full, fmt::format("the disk of {} was full", broker), false};
   }
   // The gRPC client refuses some messages itself, so the remark need not be a server's.
   const std::string error = sends.remark.substr(0, sends.remark.find_last_not_of('.') + 1);
-  RootCause root =
-      with_fault(Cause::fault, error.empty() ? "" : "of this error: " + error, sends, run);
-  root.is_known = fault_of(sends, run) != nullptr;
-  return root;
+  return {Cause::bare_fault, error.empty() ? "" : "of this error: " + error};
 }
 
 }  // namespace drydock::reports

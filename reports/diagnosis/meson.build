@@ -1,7 +1,8 @@
 checker_sources += files(
   'blame.cpp',
-  'causes.cpp',
+  'broker_waits.cpp',
   'cold_reads.cpp',
   'diagnosis.cpp',
   'failed_sends.cpp',
+  'troubles.cpp',
 )

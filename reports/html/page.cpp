@@ -216,7 +216,7 @@ std::string render_html(const DrillResult& result, const Brief& brief, const Tim
   for (const Explanation& each : brief.explanations) {
     if (!each.symptom) continue;
     diagnoses.push_back(Json::array(
-        {name_of_cell(result, *each.cell), std::to_string(each.seed), each.text, each.remedy}));
+        {name_of_cell(result, *each.cell), std::to_string(each.seed), each.text, each.remedy()}));
   }
   return page_with({{"page", "report"},
                     {"drydock", facts.version},

@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "reports/diagnosis/causes.hpp"
+#include "reports/diagnosis/troubles.hpp"
+#include "reports/loss/kinds.hpp"
 #include "reports/loss/provenance.hpp"
 #include "reports/loss/stopped_files.hpp"
 #include "reports/record/numbers.hpp"
@@ -237,8 +238,18 @@ std::string end_of_last(const RunResult& run, const LostMessage& message) {
   return none ? "never in a broker's log" : "truncated by a recovery";
 }
 
+// A flush matters only if a fault or a takeover can discard what it has not covered.
+bool can_lose_unflushed_data(const RunResult& run) {
+  return definition_of(Cause::unflushed).has_facts(run) ||
+         definition_of(Cause::failed_write).has_facts(run) ||
+         definition_of(Cause::store_destroyed).has_facts(run);
+}
+
 // Where the master's log stood with it when the fault came.
 std::int64_t& place_at_fault(const RunResult& run, const LostMessage& message, LossMechanism& m) {
+  if (std::ranges::contains(message.histories, CopyEnd::cut_by_recovery, &CopyHistory::end) &&
+      kind_of_message(message, run) == Cause::log_damaged && !can_lose_unflushed_data(run))
+    return m.lost_truncated;
   // The replicas begin with the masters, in the order of their groups.
   const auto master = static_cast<std::size_t>(message.group);
   if (!message.copies.empty() && message.copies.at(master) == CopyFate::in_pool) {
@@ -263,11 +274,10 @@ std::int64_t& place_at_fault(const RunResult& run, const LostMessage& message, L
 void count_lost(const RunResult& run, LossMechanism& m) {
   std::int64_t stranded = run.deferred.delays.value_or(DelayReport()).stranded +
                           run.deferred.transactions.value_or(TransactionReport()).stranded;
-  const bool all_stranded = stranded == std::ssize(run.loss.lost);
   for (const LostMessage& message : run.loss.lost) {
     if (message.in_log_at >= 0) continue;
     const ReplicaFacts* const keeper = keeper_of(run, message);
-    if (stranded > 0 && (all_stranded || (keeper != nullptr && keeper->read))) {
+    if (stranded > 0 && is_unreleased(message, run)) {
       --stranded;
       ++m.stranded;
       continue;
@@ -468,6 +478,10 @@ std::string explain_without_example(const LossMechanism& m) {
   if (m.lost_after_election == m.lost && m.lost_in_log == 0) {
     return "after " + m.fault + ", the elected master lacked " +
            counted(m.lost, "acknowledged message") + text_of(m.copies) + unreachable(m);
+  }
+  if (m.lost_truncated > 0) {
+    text += "; a recovery then truncated the CommitLog, which removed " +
+            counted(m.lost_truncated, "acknowledged message");
   }
   if (m.lost_in_pool > 0) {
     text += "; the transient pool was lost with its process, and with it " +

@@ -33,6 +33,7 @@ struct LossMechanism {
   std::int64_t lost_covered = 0;            // There, and a flush had covered them.
   std::int64_t lost_not_there = 0;          // The master's log had not got them.
   std::int64_t lost_sent_later = 0;         // Sent after the fault.
+  std::int64_t lost_truncated = 0;          // A recovery removed them, flushed or not.
   std::int64_t lost_untold = 0;             // Nothing is known of them.
   std::string first_in_log;                 // The first of `lost_in_log`, in words.
   // Age of the last completed flush at the fault, over the runs with a loss in which one was seen.

@@ -18,21 +18,21 @@ class CauseFinder {
     find_losses();
     const bool lost = !causes_.empty() || run_.loss.excused > 0;
     for (const CopyAudit& copy : run_.copies) find_in(copy);
-    add(HarmCause::state_files, run_.health.count(TroubleKind::repair));
+    add(Cause::state_files, run_.health.count(TroubleKind::repair));
     if (!lost) find_lesser_harm();
-    if (!causes_.contains(HarmCause::state_files) && !explains_outage_)
-      add(HarmCause::no_writes, stays_down() ? 1 : 0);
+    if (!causes_.contains(Cause::state_files) && !explains_outage_)
+      add(Cause::no_writes, stays_down() ? 1 : 0);
     for (const Account& account : run_.accounts) {
       if (run_.health.first(TroubleKind::forced_deletion) != nullptr)
-        add(HarmCause::deleted_unread, account.deleted_unread);
+        add(Cause::deleted_unread, account.deleted_unread);
     }
-    add(HarmCause::refused_but_stored, run_.loss.failed_stored);
+    add(Cause::refused_but_stored, run_.loss.failed_stored);
     return std::move(causes_);
   }
 
  private:
-  void add(HarmCause cause, std::int64_t amount, Onset onset = Onset::now) {
-    if (amount > 0) add_sighting(causes_, cause, {onset, amount, run_.seed});
+  void add(Cause cause, std::int64_t amount, Onset onset = Onset::now) {
+    if (amount > 0) add_sighting(causes_, supported(cause, run_), {onset, amount, run_.seed});
   }
 
   // Returns a fault of that kind that took effect, on `broker` if one is given, or null.
@@ -62,39 +62,38 @@ class CauseFinder {
   }
 
   // Refines the kind of a message that `broker` lacks.
-  HarmCause cause_at(const ReplicaFacts& broker, LossKind kind) const {
-    using enum LossKind;
-    const auto plain = static_cast<HarmCause>(kind);
-    if (kind == store_erased || kind == flush_lie) return plain;
+  Cause cause_at(const ReplicaFacts& broker, Cause kind) const {
+    using enum Cause;
+    if (kind == store_erased || kind == flush_lie) return kind;
     if (const FaultFact* const wipe = fault("disk.wipe", &broker); wipe && kind != not_in_queue) {
       if (std::ranges::count(run_.replicas, broker.group, &ReplicaFacts::group) == 1)
-        return HarmCause::store_destroyed;
-      return led_at(broker, wipe->began_ns) ? HarmCause::empty_master : HarmCause::empty_slave;
+        return Cause::store_destroyed;
+      return led_at(broker, wipe->began_ns) ? Cause::empty_master : Cause::empty_slave;
     }
-    if (kind == store_destroyed) return plain;
-    if (had(TroubleKind::diverged_slave, broker)) return HarmCause::diverged_slave;
-    if (run_.fencing && run_.fencing->ghost_acks_lost > 0) return HarmCause::failed_write;
+    if (kind == store_destroyed) return kind;
+    if (had(TroubleKind::diverged_slave, broker)) return Cause::diverged_slave;
+    if (run_.fencing && run_.fencing->ghost_acks_lost > 0) return Cause::failed_write;
     // Without another broker, a message that never reached the log is one that was not written.
     if (kind == not_replicated && fault("disk.fill", &broker) &&
         std::ranges::count(run_.replicas, broker.group, &ReplicaFacts::group) == 1)
-      return HarmCause::unwritten_records;
-    if (kind == not_replicated) return fault("net.stray-client") ? HarmCause::stray_client : plain;
-    if (writes_failed(broker)) return HarmCause::failed_write;
+      return Cause::unwritten_records;
+    if (kind == not_replicated) return fault("net.stray-client") ? Cause::stray_client : kind;
+    if (writes_failed(broker)) return Cause::failed_write;
     const bool crashed = fault("host.power-loss") || fault("host.panic");
     if (kind == log_damaged && !crashed && fault("disk.fill", &broker))
-      return HarmCause::unwritten_records;
-    if (kind != not_in_queue) return plain;
-    if (fault("operator.delete-topic")) return HarmCause::recreated_topic;
+      return Cause::unwritten_records;
+    if (kind != not_in_queue) return kind;
+    if (fault("operator.delete-topic")) return Cause::recreated_topic;
     // A store that moves loses its page cache in any failover.
     const bool lost_cache = crashed || !run_.scope.lacks.contains(DrillPart::shared_disk);
-    return lost_cache ? plain : HarmCause::queues_truncated;
+    return lost_cache ? kind : Cause::queues_truncated;
   }
 
   // After an election, chance decides which of the brokers that lost their page caches is read, and
   // so which kind the loss has.
-  bool was_in_slave_memory(const LostMessage& message, HarmCause cause,
+  bool was_in_slave_memory(const LostMessage& message, Cause cause,
                            const ReplicaFacts& read) const {
-    using enum HarmCause;
+    using enum Cause;
     if (!run_.failover) return cause == unflushed && !led_at(read, message.acked_ns);
     return (cause == unflushed || cause == not_replicated || cause == log_damaged) &&
            std::ranges::any_of(run_.replicas, [&](const ReplicaFacts& each) {
@@ -104,21 +103,21 @@ class CauseFinder {
   }
 
   void find_losses() {
-    std::map<HarmCause, std::int64_t> counts;
+    std::map<Cause, std::int64_t> counts;
     for (const LostMessage& message : run_.loss.lost) {
-      const LossKind kind = kind_of_message(message, run_);
+      const Cause kind = kind_of_message(message, run_);
       const auto read = std::ranges::find_if(run_.replicas, [&message](const ReplicaFacts& each) {
         return each.read && each.group == message.group;
       });
-      HarmCause cause =
-          read == run_.replicas.end() ? static_cast<HarmCause>(kind) : cause_at(*read, kind);
+      Cause cause = read == run_.replicas.end() ? kind : cause_at(*read, kind);
       if (read != run_.replicas.end() && was_in_slave_memory(message, cause, *read))
-        cause = HarmCause::slave_memory;
+        cause = Cause::slave_memory;
       // A store that moves leaves its page cache behind, and recovery truncates the rest.
-      if (cause == HarmCause::log_damaged && run_.loss.lost_flushed == 0 &&
+      if (cause == Cause::log_damaged && run_.loss.lost_flushed == 0 &&
           !run_.scope.lacks.contains(DrillPart::shared_disk))
-        cause = HarmCause::unflushed;
-      ++counts[cause];
+        cause = Cause::unflushed;
+      if (is_unreleased(message, run_)) cause = Cause::not_released;
+      ++counts[supported(cause, run_)];
     }
     for (const auto& [cause, count] : counts) add(cause, count);
   }
@@ -128,33 +127,33 @@ class CauseFinder {
         *std::ranges::find(run_.replicas, copy.broker, &ReplicaFacts::broker);
     if (copy.state == CopyState::no_start) {
       explains_outage_ = true;
-      add(copy.state_file ? HarmCause::state_files : HarmCause::failed_start, 1,
+      add(copy.state_file ? Cause::state_files : Cause::failed_start, 1,
           copy.compared > 0 ? Onset::next_restart : Onset::now);
     }
     // What a master acknowledges after its file system has stopped is only in memory.
     if (copy.leads && !run_.loss.read && copy.state == CopyState::unchecked &&
         writes_failed(broker)) {
-      add(HarmCause::failed_write, 1, Onset::next_restart);
+      add(Cause::failed_write, 1, Onset::next_restart);
       explains_outage_ = true;
     }
     if (copy.missing == 0) return;
-    HarmCause cause = cause_at(
-        broker, copy.unqueued == copy.missing ? LossKind::not_in_queue : LossKind::log_damaged);
-    if (cause == HarmCause::log_damaged && !copy.leads) {
+    Cause cause =
+        cause_at(broker, copy.unqueued == copy.missing ? Cause::not_in_queue : Cause::log_damaged);
+    if (cause == Cause::log_damaged && !copy.leads) {
       // A slave that is ahead of its master has diverged before it appends anything.
-      cause = copy.uncopied == copy.missing            ? HarmCause::stalled_slave
-              : had(TroubleKind::store_erased, broker) ? HarmCause::empty_slave
+      cause = copy.uncopied == copy.missing            ? Cause::stalled_slave
+              : had(TroubleKind::store_erased, broker) ? Cause::empty_slave
               : run_.failover                          ? cause
-                                                       : HarmCause::diverged_slave;
+                                                       : Cause::diverged_slave;
     }
     add(cause, copy.missing, copy.leads ? Onset::next_restart : Onset::next_switchover);
   }
 
   void find_lesser_harm() {
-    add(fault("operator.create-topic") && run_.deliveries.gone == 0 ? HarmCause::new_queue
-                                                                    : HarmCause::reused_offsets,
+    add(fault("operator.create-topic") && run_.deliveries.gone == 0 ? Cause::new_queue
+                                                                    : Cause::reused_offsets,
         run_.deliveries.skipped);
-    add(HarmCause::torn_record, run_.loss.torn);
+    add(Cause::torn_record, run_.loss.torn);
   }
 
   bool stays_down() const {

@@ -2,7 +2,7 @@
 // troubles of the broker that lacks them. docs/reference/catalogue.md lists the rules.
 #pragma once
 
-#include "reports/record/harm_cause.hpp"
+#include "reports/record/cause.hpp"
 #include "reports/record/run_result.hpp"
 
 namespace drydock::reports {

@@ -3,25 +3,23 @@
 #include <algorithm>
 #include <optional>
 
-#include "reports/record/harm_cause.hpp"
-
 namespace drydock::reports {
 namespace {
 
-LossKind kind_of_copy(CopyEnd end) {
+Cause kind_of_copy(CopyEnd end) {
   switch (end) {
-    case CopyEnd::not_received: return LossKind::not_replicated;
-    case CopyEnd::page_cache_lost: return LossKind::unflushed;
-    case CopyEnd::destroyed: return LossKind::store_destroyed;
-    case CopyEnd::disk_cache_lost: return LossKind::flush_lie;
-    case CopyEnd::pool_lost: return LossKind::in_pool;
-    case CopyEnd::store_erased: return LossKind::store_erased;
+    case CopyEnd::not_received: return Cause::not_replicated;
+    case CopyEnd::page_cache_lost: return Cause::unflushed;
+    case CopyEnd::destroyed: return Cause::store_destroyed;
+    case CopyEnd::disk_cache_lost: return Cause::flush_lie;
+    case CopyEnd::pool_lost: return Cause::in_pool;
+    case CopyEnd::store_erased: return Cause::store_erased;
     case CopyEnd::kept:
     case CopyEnd::cut_by_recovery:
     case CopyEnd::file_system_lost:
     case CopyEnd::count_: break;
   }
-  return LossKind::log_damaged;
+  return Cause::log_damaged;
 }
 
 // A broker truncates its log to follow a master that lacks the message. The cause of the loss is
@@ -53,24 +51,29 @@ std::optional<std::size_t> master_at(const RunResult& run, std::int32_t group,
   return master;
 }
 
-LossKind kind_of_message(const LostMessage& message, const RunResult& run) {
-  if (message.in_log_at >= 0) return LossKind::not_in_queue;
+Cause kind_of_message(const LostMessage& message, const RunResult& run) {
+  if (message.in_log_at >= 0) return Cause::not_in_queue;
   const auto read = std::ranges::find_if(run.replicas, [&message](const ReplicaFacts& replica) {
     return replica.read && replica.group == message.group;
   });
   const bool disk_is_gone = std::ranges::any_of(run.faults, [](const FaultFact& fault) {
     return fault.kind == "disk.destroy" && fault.began_ns >= 0;
   });
-  if (read == run.replicas.end() || read->destroyed || disk_is_gone)
-    return LossKind::store_destroyed;
+  if (read == run.replicas.end() || read->destroyed || disk_is_gone) return Cause::store_destroyed;
   const auto index = static_cast<std::size_t>(read - run.replicas.begin());
   return index < message.histories.size() ? kind_of_copy(deciding_end(message, run, index))
-                                          : LossKind::log_damaged;
+                                          : Cause::log_damaged;
 }
 
-std::string_view name_of(LossKind kind) {
-  static_assert(static_cast<HarmCause>(LossKind::count_) == HarmCause::failed_write);
-  return definition_of(static_cast<HarmCause>(kind)).name;
+bool is_unreleased(const LostMessage& message, const RunResult& run) {
+  const std::int64_t stranded = run.deferred.delays.value_or(DelayReport()).stranded +
+                                run.deferred.transactions.value_or(TransactionReport()).stranded;
+  if (stranded == 0 || message.in_log_at >= 0) return false;
+  if (stranded == std::ssize(run.loss.lost)) return true;
+  for (std::size_t i = 0; i < message.histories.size() && i < run.replicas.size(); ++i) {
+    if (message.histories[i].end == CopyEnd::kept && run.replicas[i].read) return true;
+  }
+  return false;
 }
 
 LossKinds loss_kinds_of(const RunResult& run) {

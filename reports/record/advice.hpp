@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "reports/record/cause.hpp"
 #include "reports/record/drill_result.hpp"
-#include "reports/record/harm_cause.hpp"
 #include "reports/record/hazard.hpp"
 
 namespace drydock::reports {
@@ -22,9 +22,9 @@ struct FaultCase {
   std::string condition;  // The words that follow "if". It is empty for the cell of a drill.
   int needs = 1;          // The number of things that must go wrong.
   std::int64_t lost = 0;
-  std::uint64_t seed = 0;   // The seed of the worst run.
-  std::string defect = {};  // A sentence, if only a defect of RocketMQ explains a loss here.
-  HarmCause cause = HarmCause::count_;  // It is set in lists of harms.
+  std::uint64_t seed = 0;       // The seed of the worst run.
+  std::string defect = {};      // A sentence, if only a defect of RocketMQ explains a loss here.
+  Cause cause = Cause::count_;  // It is set in lists of harms.
   Onset onset = Onset::now;
   Hazard hazard = {};  // It is set for the entries that need one fault.
 };
@@ -50,12 +50,12 @@ inline FaultCases one_per_cause(FaultCases harms) {
   return ways;
 }
 
-inline bool loses_messages(HarmCause cause) {
-  return definition_of(cause).harm == RiskKind::loss || cause == HarmCause::deleted_unread;
+inline bool loses_messages(Cause cause) {
+  return definition_of(cause).harm == RiskKind::loss || cause == Cause::deleted_unread;
 }
 
 // Returns false for harm that affects only messages that were not acknowledged.
-inline bool is_flaw(HarmCause cause) { return definition_of(cause).harm != RiskKind::torn; }
+inline bool is_flaw(Cause cause) { return definition_of(cause).harm != RiskKind::torn; }
 
 // What the faults do to the cluster, with or without a change.
 struct Outlook {

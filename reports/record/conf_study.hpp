@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "reports/record/cause.hpp"
 #include "reports/record/drill_result.hpp"
-#include "reports/record/harm_cause.hpp"
 #include "reports/record/hazard.hpp"
 
 namespace drydock::reports {
@@ -37,14 +37,14 @@ struct StudiedFault {
   bool seen_on_rocketmq = false;
   bool variant = false;   // If true, it is another form of a fault that every cluster has.
   std::string when = {};  // It is `condition` without the name of the group.
-  HarmCause gap_cause = HarmCause::unflushed;  // What `gap` allows.
+  Cause gap_cause = Cause::unflushed;  // What `gap` allows.
   int tries = 0;  // Until it shows its harm, the entry gets up to this many more seeds.
   Hazard hazard = {};
 };
 
 // A cause of harm in runs with generated faults.
 struct FoundCause {
-  HarmCause cause = HarmCause::count_;
+  Cause cause = Cause::count_;
   std::int64_t runs = 0;
   // The main job's entry that shows it. It is empty if the cause is new, or if it needs only one
   // fault here and several there.

@@ -14,6 +14,7 @@
 #include "reports/record/released_lists.hpp"
 #include "reports/record/run_list.hpp"
 #include "reports/record/run_result.hpp"
+#include "reports/record/trials.hpp"
 #include "reports/record/worlds.hpp"
 
 namespace drydock::reports {
@@ -295,10 +296,9 @@ struct DrillResult {
   DrillFacts facts;
   std::vector<CellResult> cells;
   std::shared_ptr<const ConfStudy> study = {};  // Null unless this is the result of the main job.
-  // For each symptom's name, the change that was tried against it and what it did.
-  std::map<std::string, std::string> remedies = {};
-  // For each symptom's name, its cause in a run that has only the faults that it needs.
-  std::map<std::string, std::string> causes = {};
+  // For the name of a symptom, or for kLossName, what repetitions of its worst run have shown.
+  std::map<std::string, Trials> trials = {};
+  std::optional<MatchingDefect> matching_defect = std::nullopt;
   std::shared_ptr<const Advice> advice = {};  // Null if no change against a loss was searched for.
   bool interrupted = false;
   std::vector<Doubt> doubts = {};  // Those that arose outside the cells.

@@ -76,6 +76,16 @@ struct Degradation {
   friend bool operator==(const Degradation&, const Degradation&) = default;
 };
 
+// When these phases began. Each is 0 if it is not known.
+struct PhaseStarts {
+  std::int64_t inject_ns = 0;
+  std::int64_t hold_ns = 0;
+  std::int64_t heal_ns = 0;
+  std::int64_t settle_ns = 0;  // The load ends then.
+
+  friend bool operator==(const PhaseStarts&, const PhaseStarts&) = default;
+};
+
 struct Health {
   std::vector<FailedSends> failed_sends;
   std::vector<Trouble> troubles;                          // In the order of time.
@@ -93,6 +103,11 @@ struct Health {
   // The longest outage since a step of the plan, if it began before the first fault.
   std::int64_t early_outage_ns = 0;
   bool waits_for_slave = true;  // False if no SEND_OK of the run can have waited for a slave.
+  PhaseStarts phases = {};
+  // These two are lines of the log of RocketMQ's jars. The first has the earliest exception of a
+  // kind that only appeared after a fault. The others can be signs of known defects.
+  std::string first_exception = {};
+  std::vector<std::string> sign_lines = {};
 
   // Returns the first trouble of that kind, or null.
   const Trouble* first(TroubleKind kind) const {

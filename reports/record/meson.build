@@ -1,7 +1,7 @@
 checker_sources += files(
+  'cause.cpp',
   'detailed_stage.cpp',
   'expiry.cpp',
-  'harm_cause.cpp',
   'log_origins.cpp',
   'names.cpp',
   'notes.cpp',

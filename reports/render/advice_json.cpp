@@ -6,7 +6,7 @@ namespace {
 nlohmann::json case_json(const FaultCase& fault) {
   nlohmann::json json = {
       {"name", fault.name}, {"condition", fault.condition}, {"faults_needed", fault.needs}};
-  if (fault.cause != HarmCause::count_)
+  if (fault.cause != Cause::count_)
     json.update({{"cause", definition_of(fault.cause).name}, {"onset", name_of(fault.onset)}});
   return json;
 }
@@ -69,7 +69,7 @@ nlohmann::json strongest_json(const StrongestCluster& found) {
 nlohmann::json causes_json(const std::vector<CauseRow>& rows) {
   nlohmann::json list = nlohmann::json::array();
   for (const CauseRow& row : rows) {
-    const HarmCauseDef& cause = definition_of(row.example.cause);
+    const CauseDefinition& cause = definition_of(row.example.cause);
     list.push_back(case_json(row.example));
     list.back().update({{"harm", name_of(row.harm())},
                         {"why", row.why},
@@ -106,6 +106,15 @@ nlohmann::json advice_json(const Advice& advice) {
       {"now", outlook_json(advice.now)}, {"fixes", fixes}, {"degraded_sends", degraded}};
   if (advice.strongest) json["strongest"] = strongest_json(*advice.strongest);
   return json;
+}
+
+nlohmann::json tested_fix_json(const TestedFix& fix) {
+  nlohmann::json changes = nlohmann::json::array();
+  for (const auto& [of, key, value] : fix.parts)
+    changes.push_back({{"of", of}, {"key", key}, {"value", value}});
+  return {{"changes", changes},
+          {"before", fix.before == kEndlessOutage ? nlohmann::json() : nlohmann::json(fix.before)},
+          {"after", fix.after}};
 }
 
 }  // namespace drydock::reports

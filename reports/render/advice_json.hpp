@@ -11,5 +11,6 @@ namespace drydock::reports {
 nlohmann::json advice_json(const Advice& advice);
 nlohmann::json causes_json(const std::vector<CauseRow>& rows);
 nlohmann::json causes_json(const std::vector<FoundCause>& found);
+nlohmann::json tested_fix_json(const TestedFix& fix);
 
 }  // namespace drydock::reports

@@ -76,7 +76,7 @@ std::vector<BriefNote> costs_of(const Fix& fix) {
     if (each.is_cost()) notes.push_back({"", "Cost: " + outage_clause(each) + "."});
   }
   for (const FaultCase& harm : one_per_cause(fix.worse_under)) {
-    if (harm.cause == HarmCause::count_ || harm.onset != Onset::now) continue;
+    if (harm.cause == Cause::count_ || harm.onset != Onset::now) continue;
     notes.push_back({"", fmt::format("Cost: there is new harm if {}. {}", harm.condition,
                                      definition_of(harm.cause).why)});
   }

@@ -17,6 +17,7 @@
 #include "reports/render/first_screen.hpp"
 #include "reports/render/groups.hpp"
 #include "reports/render/judgement_notes.hpp"
+#include "reports/render/seen_notes.hpp"
 #include "reports/render/study_brief.hpp"
 #include "reports/render/upgrade_table.hpp"
 #include "reports/render/warning_notes.hpp"
@@ -48,11 +49,6 @@ std::string cell_prefix(const CellResult& cell) {
   return cell.id.empty() ? "" : id_parts<1>(cell.id) + ": ";
 }
 
-std::string verdict_in_words(Verdict verdict) {
-  const bool plain = verdict == Verdict::pass || verdict == Verdict::inconclusive;
-  return plain ? std::string(name_of(verdict)) : fmt::format("FAIL ({})", name_of(verdict));
-}
-
 void add_fix_for_loss(const DrillResult& result, const CellResult& losing, Brief& brief) {
   const LossMechanism mechanism = mechanism_of(losing.runs);
   const bool has_fix = result.advice && result.advice->best() != nullptr;
@@ -64,22 +60,26 @@ void add_fix_for_loss(const DrillResult& result, const CellResult& losing, Brief
   });
   if (!has_fix && !mechanism.kept_on.empty() && !destroyed) {
     brief.notes.push_back(
-        {"Fix", fmt::format("Save the store of {}, which still has lost messages.",
-                            mechanism.kept_on.begin()->first)});
+        {"Rescue", fmt::format("Save the store of {}, which still has lost messages.",
+                               mechanism.kept_on.begin()->first)});
   }
 }
 
 // The summary has the first loss and the first notable symptoms.
 void add_explanations(const DrillResult& result, Brief& brief) {
   std::size_t symptoms = 0;
+  const Explanation* first = nullptr;
   for (const Explanation& each : brief.explanations) {
     if (each.symptom ? !each.notable || ++symptoms > kDiagnosesInSummary
                      : &each != &brief.explanations.front())
       continue;
+    if (first == nullptr) first = &each;
     brief.notes.push_back({"Why", cell_prefix(*each.cell) + each.summary + "."});
     if (!each.symptom) add_fix_for_loss(result, *each.cell, brief);
-    if (!each.remedy.empty()) brief.notes.push_back({"Fix", each.remedy});
+    if (each.symptom && each.trials != nullptr && !each.trials->effect.empty())
+      brief.notes.push_back({each.trials->fix ? "Fix" : "Tried", each.trials->effect});
   }
+  std::ranges::move(seen_notes(result, first), std::back_inserter(brief.notes));
 }
 
 void add_cause_of_outage(const std::vector<const CellResult*>& cells, Brief& brief) {
@@ -267,7 +267,7 @@ void describe_drill(const DrillResult& result, Brief& brief) {
         {(mark_own && cell->changes.empty() ? "* " : "") + name,
          loss_in_words(summary) +
              (in_cell == 0 ? "" : fmt::format(", but {} excused", count_text(in_cell))),
-         outage_in_words(summary), verdict_in_words(cell->verdict)});
+         outage_with_wait_in_words(*cell), verdict_in_words(*cell)});
   }
   if (facts.has_checks || !facts.has_own_load) add_checks(result, cells, brief);
   if (!facts.has_own_load && facts.has_checks) return add_explanations(result, brief);

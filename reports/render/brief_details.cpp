@@ -31,9 +31,8 @@ std::string losses_in_full(const DrillResult& result) {
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-bool has_remedy_to_show(const DrillResult& result, const Explanation& each) {
-  return each.symptom &&
-         (each.notable || result.remedies.contains(std::string(name_of(*each.symptom))));
+bool has_remedy_to_show(const Explanation& each) {
+  return each.symptom && (each.notable || !each.remedy().empty());
 }
 
 // A cell without a loss says why its messages survived.
@@ -46,7 +45,7 @@ std::string causes_in_full(const DrillResult& result, const Brief& brief) {
     std::vector<std::string> clauses;
     if (summary.lost == 0) clauses.push_back(explain(mechanism_of(cell->runs)));
     for (const Explanation& each : brief.explanations) {
-      if (each.cell == cell && (!each.symptom || has_remedy_to_show(result, each)))
+      if (each.cell == cell && (!each.symptom || has_remedy_to_show(each)))
         clauses.push_back(each.text);
     }
     clauses.insert(clauses.end(), {describe_longest(cell->runs), describe_oom_kills(cell->runs),
@@ -69,12 +68,15 @@ std::string change_in_full(const DrillResult& result, const Brief& brief) {
     if (!each.symptom && each.cell->changes.empty() && parts.empty())
       parts.emplace_back("not searched; drydock why does that.");
     if (each.symptom ? each.notable : each.cell->changes.empty()) is_needed = true;
-    if (has_remedy_to_show(result, each) && std::ranges::count(parts, each.remedy) == 0)
-      parts.push_back(each.remedy);
+    if (has_remedy_to_show(each) && std::ranges::count(parts, each.remedy()) == 0)
+      parts.push_back(each.remedy());
   }
   std::erase(parts, "");
   const std::string changes = fmt::format("{}", fmt::join(parts, " "));
-  if (is_needed) return parts.empty() ? "none is known" : changes;
+  if (is_needed && parts.empty())
+    return result.trials.empty() && !result.advice ? "not searched; drydock why does that."
+                                                   : "none is known";
+  if (is_needed) return changes;
   const bool is_clear = brief.judgement.status == Status::pass && !brief.judgement.qualified();
   return (is_clear ? "no change is needed"
                    : "none was tried, because no run shows a lost message; see the verdict") +

@@ -12,7 +12,7 @@
 namespace drydock::reports {
 namespace {
 
-std::string with_remedies(std::string text, HarmCause cause) {
+std::string with_remedies(std::string text, Cause cause) {
   for (const std::string_view part :
        {definition_of(cause).prevention, definition_of(cause).repair}) {
     if (!part.empty()) text += fmt::format(" {}", part);
@@ -78,7 +78,7 @@ void add_other_cause(const CauseRow& row, bool minor, std::vector<BriefNote>& no
          with_remedies(fmt::format("Messages are skipped if {}.", way.condition), way.cause),
          minor});
     notes.push_back({"", row.why, true});
-  } else if (way.cause == HarmCause::refused_but_stored) {
+  } else if (way.cause == Cause::refused_but_stored) {
     notes.push_back({"Sends", condition + row.why, true});
   }
 }
@@ -115,7 +115,7 @@ std::vector<BriefNote> search_notes(const ConfStudy& study) {
 }
 
 std::string text_of(const FoundCause& found) {
-  const HarmCauseDef& cause = definition_of(found.cause);
+  const CauseDefinition& cause = definition_of(found.cause);
   const std::string runs = counted(found.runs, "run");
   if (!found.is_new())
     return fmt::format("{} ({}, known from --faults {}): {}", cause.name, runs, found.known_from,

@@ -7,8 +7,11 @@
 #include <map>
 #include <vector>
 
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/fencing/takeovers.hpp"
+#include "reports/record/advice.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/verdict/cell_failure.hpp"
 
 namespace drydock::reports {
 
@@ -31,6 +34,25 @@ std::string outage_in_words(const CellSummary& summary) {
   }
   const Spread down = writes_down(summary);
   return fmt::format("{}, {}", duration_text(down.median), duration_text(down.max));
+}
+
+std::string outage_with_wait_in_words(const CellResult& cell) {
+  std::string text = outage_in_words(summarise(cell));
+  if (!text.starts_with("never")) return text;
+  std::int64_t waited_ns = kEndlessOutage;
+  for (const RunResult& run : cell.runs) {
+    if (run.has_figures() && amount_of(Symptom::outage, run) == kEndlessOutage)
+      waited_ns = std::min(waited_ns, time_waited_ns(run));
+  }
+  if (waited_ns == 0 || waited_ns == kEndlessOutage) return text;
+  return fmt::format("{} (waited {})", text, duration_text(waited_ns));
+}
+
+std::string verdict_in_words(const CellResult& cell) {
+  if (cell.verdict == Verdict::pass || cell.verdict == Verdict::inconclusive)
+    return std::string(name_of(cell.verdict));
+  const bool is_safe = cell.verdict == Verdict::safety && only_lacks_expected_harm(cell);
+  return fmt::format("FAIL ({})", is_safe ? "expected more" : name_of(cell.verdict));
 }
 
 std::string first_delivery_in_words(const CellResult& cell) {

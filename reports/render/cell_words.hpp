@@ -14,6 +14,10 @@ std::string loss_in_words(const CellSummary& summary);
 
 // "6.20 s, 7.90 s" (median and maximum), "never resumed", or "-" without a fault.
 std::string outage_in_words(const CellSummary& summary);
+// If writes never resumed, it adds the shortest time for which a run has waited for them.
+std::string outage_with_wait_in_words(const CellResult& cell);
+// A cell that only lacks what its drill expects is not called unsafe.
+std::string verdict_in_words(const CellResult& cell);
 
 // Returns the median time until every consumer had its first message, "never", or "-" without a
 // consumer.

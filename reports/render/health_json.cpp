@@ -36,6 +36,13 @@ nlohmann::json health_json(const Health& health) {
           {"idle_ns", health.idle_ns},
           {"early_outage_ns", health.early_outage_ns},
           {"waits_for_slave", health.waits_for_slave},
+          {"first_exception", health.first_exception},
+          {"sign_lines", health.sign_lines},
+          {"phases",
+           {{"inject_ns", health.phases.inject_ns},
+            {"hold_ns", health.phases.hold_ns},
+            {"heal_ns", health.phases.heal_ns},
+            {"settle_ns", health.phases.settle_ns}}},
           {"degradation",
            {{"failing_ns", health.degradation.failing_ns},
             {"sends", health.degradation.sends},
@@ -76,6 +83,12 @@ Health health_from(const nlohmann::json& json) {
   health.idle_ns = json.value("idle_ns", std::int64_t{0});
   health.early_outage_ns = json.value("early_outage_ns", std::int64_t{0});
   health.waits_for_slave = json.value("waits_for_slave", true);
+  health.first_exception = json.value("first_exception", "");
+  health.sign_lines = json.value("sign_lines", health.sign_lines);
+  if (const auto found = json.find("phases"); found != json.end()) {
+    health.phases = {found->at("inject_ns"), found->at("hold_ns"), found->at("heal_ns"),
+                     found->at("settle_ns")};
+  }
   if (const auto wait = json.find("consumer_wait"); wait != json.end()) {
     health.consumer_wait = {wait->at("consumer"), wait->at("began_ns"), wait->at("length_ns"),
                             wait->at("messages"), wait->at("unreadable_slave")};

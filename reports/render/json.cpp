@@ -848,17 +848,26 @@ void write_json(const DrillResult& result, const std::string& scenario, bool per
     whole["release_changes"] = release_changes_json(facts.release_changes);
   if (result.study) add_study(result, whole);
   whole["monitors"] = monitors_json();
+  if (const auto& defect = result.matching_defect) {
+    whole["matching_defect"] = {
+        {"id", defect->id}, {"text", defect->text}, {"cell", defect->cell}, {"seed", defect->seed}};
+  }
   whole["diagnoses"] = whole["findings"] = Json::array();
   for (const Explanation& each : explanations_of(result)) {
-    Json json = {{"symptom", each.symptom ? name_of(*each.symptom) : "loss"},
-                 {"cause", cause_name(each.cause)},
+    Json json = {{"symptom", each.symptom ? name_of(*each.symptom) : kLossName},
+                 {"cause", each.cause_name()},
                  {"cell", text_of(each.cell->id)},
                  {"seed", each.seed},
                  {"text", each.text},
-                 {"remedy", each.remedy}};
-    whole["findings"].emplace_back(json)["replay"] = replay_of(result, *each.cell, each.seed);
+                 {"remedy", each.remedy()}};
+    whole["findings"].emplace_back(json).update(
+        {{"replay", replay_of(result, *each.cell, each.seed)},
+         {"faults", each.blame.faults()},
+         {"tested", each.blame.proof != Blame::Proof::none},
+         {"fix", each.trials != nullptr && each.trials->fix ? tested_fix_json(*each.trials->fix)
+                                                            : Json()}});
     // The released list has no losses, and calls an unknown cause "fault".
-    if (!std::holds_alternative<Cause>(each.cause)) json["cause"] = name_of(Cause::fault);
+    if (each.cause == Cause::unknown) json["cause"] = name_of(Cause::bare_fault);
     if (each.symptom) whole["diagnoses"].push_back(std::move(json));
   }
   // Only a key can follow a line break, and "cells" is the first member that is nested so deeply.

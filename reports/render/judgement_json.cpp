@@ -52,10 +52,12 @@ Doubt doubt_from(const nlohmann::json& json) {
 nlohmann::json judgement_json(const Judgement& judgement) {
   nlohmann::json failures = nlohmann::json::array();
   for (const CellFailure& failure : judgement.failures) {
-    failures.push_back({{"cell", failure.cell},
-                        {"text", failure.text},
-                        {"cause", cause_name(failure.cause)},
-                        {"replay", failure.replay}});
+    failures.push_back(
+        {{"cell", failure.cell},
+         {"text", failure.text},
+         {"cause", failure.breach == Breach::loss ? name_of(failure.cause)
+                                                  : diagnosis_name_of(failure.cause)},
+         {"replay", failure.replay}});
     if (failure.seed) failures.back()["seed"] = *failure.seed;
   }
   nlohmann::json risks = nlohmann::json::array();

@@ -29,6 +29,7 @@ render_sources += files(
   'repro.cpp',
   'screen_losses.cpp',
   'screen_steps.cpp',
+  'seen_notes.cpp',
   'study_brief.cpp',
   'text.cpp',
   'upgrade_table.cpp',

@@ -55,13 +55,13 @@ std::string size_in_words(const LossSize& size) {
 }
 
 // Returns the cause of a finding's largest loss. A loss that has happened comes before a later one.
-std::optional<HarmCause> main_loss_of(const Finding& finding) {
-  std::optional<HarmCause> worst;
-  const auto rank = [&finding](HarmCause cause) {
+std::optional<Cause> main_loss_of(const Finding& finding) {
+  std::optional<Cause> worst;
+  const auto rank = [&finding](Cause cause) {
     const HarmSighting& seen = finding.harm.causes.at(cause);
     return std::pair(seen.onset, -seen.amount);
   };
-  for (const HarmCause cause : finding.harm.causes | std::views::keys) {
+  for (const Cause cause : finding.harm.causes | std::views::keys) {
     if (loses_messages(cause) && (!worst || rank(cause) < rank(*worst))) worst = cause;
   }
   return worst;
@@ -70,13 +70,13 @@ std::optional<HarmCause> main_loss_of(const Finding& finding) {
 // The amount is that of one fault, and not the sum of all runs.
 std::string lost_in_words(const Finding& finding) {
   const Harm& harm = finding.harm;
-  const std::optional<HarmCause> cause = main_loss_of(finding);
+  const std::optional<Cause> cause = main_loss_of(finding);
   if (harm.lost == 0) {
     if (harm.unread) return "unknown";
     if (harm.acked == 0) return "nothing was acked";
     if (finding.loses()) return "none seen, but possible";
     if (harm.missed) return "the fault missed";
-    if (cause == HarmCause::deleted_unread) return "some deleted unread";
+    if (cause == Cause::deleted_unread) return "some deleted unread";
     return cause ? "some, at a later restart or failover" : "none";
   }
   std::vector<LossSize> sizes;
@@ -88,10 +88,9 @@ std::string lost_in_words(const Finding& finding) {
   if (median.messages == 0) return "0 to " + size_in_words(sizes.back());
   if (!median.from_the_start) return "about " + size_in_words(median);
   // These two would lose a longer run's last messages only.
-  if (cause == HarmCause::unflushed || cause == HarmCause::in_pool)
+  if (cause == Cause::unflushed || cause == Cause::in_pool)
     return size_in_words(median) + " or more";
-  if (cause != HarmCause::store_destroyed && cause != HarmCause::store_erased)
-    return "all, in this test";
+  if (cause != Cause::store_destroyed && cause != Cause::store_erased) return "all, in this test";
   return finding.fault->group.empty() ? "ALL" : "ALL of that group";
 }
 
@@ -130,13 +129,13 @@ std::string stop_in_words(const Finding& finding, AssumedTimes& assumed) {
 }
 
 std::string reason_of(const Finding& finding) {
-  const std::optional<HarmCause> cause = main_loss_of(finding);
+  const std::optional<Cause> cause = main_loss_of(finding);
   std::string outage = finding.harm.stays_down ? first_sentence(finding.fault->obstacle) : "";
   if (finding.harm.fails_to_start()) outage = "A broker does not start again.";
   if (!cause) return outage;
   const std::string loss = first_sentence(why_in_words(*cause, *finding.fault, finding.harm));
   // If every copy is gone, the outage needs no reason of its own.
-  const bool is_total = cause == HarmCause::store_destroyed || cause == HarmCause::store_erased;
+  const bool is_total = cause == Cause::store_destroyed || cause == Cause::store_erased;
   return is_total || outage.empty() || outage == loss ? loss : loss + " " + outage;
 }
 
@@ -256,7 +255,7 @@ void add_rarer_losses(const std::vector<Finding>& rest, const std::vector<Findin
     const FaultCase largest = std::ranges::max(
         direct, {}, [&](const FaultCase& each) { return finding_of(each).harm.lost; });
     const Finding& finding = finding_of(largest);
-    texts.push_back(main_loss_of(finding) == HarmCause::deleted_unread
+    texts.push_back(main_loss_of(finding) == Cause::deleted_unread
                         ? reason_of(finding)
                         : fmt::format("{} loses messages ({}). {}",
                                       capitalised(hazards_in_words({largest})),

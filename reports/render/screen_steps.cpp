@@ -59,7 +59,7 @@ std::string gains_of(const Fix& fix, const Outlook& before) {
   if (!later.empty()) return "Later losses after " + hazards_in_words(later) + ".";
   if (!fix.closes.empty()) {
     const FaultCase& loss = fix.closes.front();
-    return loss.cause == HarmCause::count_
+    return loss.cause == Cause::count_
                ? fmt::format("Losses if {}.", loss.condition)
                : fmt::format("This harm, if {}: {}", loss.condition, definition_of(loss.cause).why);
   }
@@ -131,7 +131,7 @@ std::string costs_in_words(const Fix& fix, const Fix* first, const Advice& advic
   if (!opened.empty()) costs.push_back("New losses from " + hazards_in_words(opened) + ".");
   add_longer_outages(fix, costs);
   for (const FaultCase& harm : one_per_cause(fix.worse_under)) {
-    if (harm.cause != HarmCause::count_ && harm.onset == Onset::now)
+    if (harm.cause != Cause::count_ && harm.onset == Onset::now)
       costs.push_back(
           fmt::format("New harm if {}: {}", harm.condition, definition_of(harm.cause).why));
   }

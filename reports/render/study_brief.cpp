@@ -42,7 +42,7 @@ std::vector<std::string> fault_row(const Finding& finding) {
   if (loss == "none" && finding.loses())
     loss = fault.group.empty() ? "none seen, but possible" : "possible";
   if (loss == "none" && finding.harm.missed) loss = "the fault missed";
-  if (loss == "none" && finding.harm.causes.contains(HarmCause::deleted_unread))
+  if (loss == "none" && finding.harm.causes.contains(Cause::deleted_unread))
     loss = "some deleted unread";
   if (loss == "none" && has_later_loss(finding)) loss = "none yet; see below";
   const bool needs_repair = finding.harm.fails_to_start() && runs_never_resumed(summary) > 0;

@@ -99,7 +99,6 @@ std::string failure_in_words(const CellFailure& failure, const FailureCauses& ca
   const auto with = [](const std::string& text, std::string_view why) {
     return why.empty() ? text : fmt::format("{} {}", text, why);
   };
-  const auto* const cause = std::get_if<Cause>(&failure.cause);
   switch (failure.breach) {
     case Breach::loss: return with(failure.text + ".", causes.loss);
     case Breach::no_refusal:
@@ -107,8 +106,7 @@ std::string failure_in_words(const CellFailure& failure, const FailureCauses& ca
     case Breach::no_writes: return with(plain("writes never resumed"), causes.outage);
     case Breach::no_reads: return with(plain("the consumer never caught up"), causes.outage);
     case Breach::unread:
-      return with(plain("messages were deleted unread"),
-                  cause == nullptr ? "" : general_advice(*cause));
+      return with(plain("messages were deleted unread"), definition_of(failure.cause).prevention);
     case Breach::other: break;
   }
   return failure.text + ".";

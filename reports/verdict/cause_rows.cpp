@@ -10,8 +10,8 @@ namespace {
 
 // An entry's own sentences are more exact than those of a general cause, because they know the
 // settings and the release. They apply only to a loss of that kind.
-std::string sentence_for(HarmCause cause, const StudiedFault& fault, const Harm& harm) {
-  using enum HarmCause;
+std::string sentence_for(Cause cause, const StudiedFault& fault, const Harm& harm) {
+  using enum Cause;
   if (cause == no_writes || cause == stalled_slave) return fault.obstacle;
   if ((cause <= in_pool || cause == slave_memory) && !fault.gap.empty()) return fault.gap;
   const auto losses = std::ranges::count_if(
@@ -67,7 +67,7 @@ CauseRow cause_row_of(const FaultCase& example, const std::vector<Finding>& find
 
 }  // namespace
 
-std::string why_in_words(HarmCause cause, const StudiedFault& fault, const Harm& harm) {
+std::string why_in_words(Cause cause, const StudiedFault& fault, const Harm& harm) {
   const std::string own = sentence_for(cause, fault, harm);
   return own.empty() ? std::string(definition_of(cause).why) : own;
 }

@@ -26,7 +26,7 @@ struct CauseRow {
 };
 
 // Returns sentences on why this entry shows the cause.
-std::string why_in_words(HarmCause cause, const StudiedFault& fault, const Harm& harm);
+std::string why_in_words(Cause cause, const StudiedFault& fault, const Harm& harm);
 
 // `result` must have a study.
 std::vector<CauseRow> cause_rows_of(const DrillResult& result);

@@ -37,8 +37,8 @@ Breach breach_of(const CellResult& cell, const RunResult& run) {
   return writes_stayed_down(run) ? Breach::no_writes : Breach::no_reads;
 }
 
-TypedCause cause_of_failure(const CellResult& cell, const RunResult& run, Breach breach) {
-  if (!run.has_sends()) return {};
+Cause cause_of_failure(const CellResult& cell, const RunResult& run, Breach breach) {
+  if (!run.has_sends()) return Cause::unknown;
   if (breach == Breach::loss) return cause_in(run, std::nullopt);
   for (const auto& [metric, symptom] :
        {std::pair(Metric::expired_unread, Symptom::unread),
@@ -53,7 +53,7 @@ TypedCause cause_of_failure(const CellResult& cell, const RunResult& run, Breach
   }
   return run.verdict == Verdict::liveness && run.has_own_load() && writes_stayed_down(run)
              ? cause_in(run, Symptom::outage)
-             : TypedCause();
+             : Cause::unknown;
 }
 
 }  // namespace
@@ -61,6 +61,33 @@ TypedCause cause_of_failure(const CellResult& cell, const RunResult& run, Breach
 bool writes_stayed_down(const RunResult& run) {
   return !run.rto.fault_ns || !run.rto.client_ns ||
          std::ranges::count(run.groups, false, &GroupReport::resumed) > 0;
+}
+
+bool only_lacks_expected_harm(const CellResult& cell) {
+  // A time that never ended is higher than any bound.
+  const auto is_too_low = [](const Expectation& expectation, std::optional<std::int64_t> value) {
+    return value && !holds_for(expectation, value) &&
+           (!expectation.bound || *value <= *expectation.bound) &&
+           expectation.comparison != Comparison::less;
+  };
+  for (const ExpectationResult& each : cell.expectations) {
+    if (each.expectation.over != Over::every_run && each.evaluated() && !each.holds &&
+        !is_too_low(each.expectation, each.figure))
+      return false;
+  }
+  return std::ranges::all_of(cell.runs, [&](const RunResult& run) {
+    std::set<std::string> lacking;
+    for (const ExpectationResult& each : cell.expectations) {
+      const Expectation& expectation = each.expectation;
+      if (expectation.over == Over::every_run &&
+          is_too_low(expectation, value_of(expectation, run)))
+        lacking.insert(text_of(expectation));
+    }
+    return std::ranges::all_of(run.findings, [&lacking](const std::string& finding) {
+      return std::ranges::any_of(lacking,
+                                 [&](const std::string& text) { return finding.contains(text); });
+    });
+  });
 }
 
 // The note of a run names only the worst of its findings.

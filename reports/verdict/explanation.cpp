@@ -12,8 +12,13 @@
 namespace drydock::reports {
 namespace {
 
-TypedCause supported_cause(const Diagnosis& diagnosis) {
-  return diagnosis.has_cause ? TypedCause(diagnosis.cause) : TypedCause();
+// Returns the trials of the explanation's run, or null.
+const Trials* trials_of(const Explanation& found, const DrillResult& result) {
+  const auto known =
+      result.trials.find(found.symptom ? std::string(name_of(*found.symptom)) : kLossName);
+  const bool is_same = known != result.trials.end() && known->second.seed == found.seed &&
+                       known->second.cell == text_of(found.cell->id);
+  return is_same ? &known->second : nullptr;
 }
 
 std::optional<Explanation> explained_loss(const CellResult& cell) {
@@ -36,20 +41,12 @@ std::optional<Explanation> explained_loss(const CellResult& cell) {
 
 }  // namespace
 
-std::string_view cause_name(const TypedCause& cause) {
-  if (const auto* const harm = std::get_if<HarmCause>(&cause)) return definition_of(*harm).name;
-  if (const auto* const other = std::get_if<Cause>(&cause)) return name_of(*other);
-  return "unknown";
-}
-
-TypedCause cause_in(const RunResult& run, std::optional<Symptom> symptom) {
+Cause cause_in(const RunResult& run, std::optional<Symptom> symptom) {
   if (symptom) {
-    for (const Diagnosis& diagnosis : diagnose(run)) {
-      if (diagnosis.symptom == symptom) return supported_cause(diagnosis);
-    }
-    return {};
+    const std::optional<Diagnosis> diagnosis = diagnosis_of(*symptom, run);
+    return diagnosis ? diagnosis->root.cause : Cause::unknown;
   }
-  TypedCause found;
+  Cause found = Cause::unknown;
   std::int64_t most = 0;
   for (const auto& [cause, seen] : harm_causes_of(run)) {
     if (definition_of(cause).harm != RiskKind::loss || seen.onset != Onset::now ||
@@ -64,14 +61,21 @@ TypedCause cause_in(const RunResult& run, std::optional<Symptom> symptom) {
 std::vector<Explanation> explanations_of(const DrillResult& result) {
   std::vector<Explanation> all;
   for (const CellResult* const cell : by_interest(result)) {
-    if (auto loss = explained_loss(*cell)) all.push_back(std::move(*loss));
+    std::optional<Explanation> loss = explained_loss(*cell);
+    if (!loss) continue;
+    loss->trials = trials_of(*loss, result);
+    if (loss->trials != nullptr) loss->blame = loss->trials->blame;
+    all.push_back(std::move(*loss));
   }
   for (const auto& [cell, run, diagnosis] : diagnose(result)) {
-    const auto proved = result.causes.find(std::string(name_of(diagnosis.symptom)));
-    const std::string& text = proved == result.causes.end() ? diagnosis.text : proved->second;
-    all.push_back({cell, run->seed, diagnosis.symptom, supported_cause(diagnosis), text,
-                   cell->runs.size() > 1 ? fmt::format("{} (seed {})", text, run->seed) : text,
-                   remedy_of(result, diagnosis), diagnosis.notable});
+    Explanation& found = all.emplace_back(cell, run->seed, diagnosis.symptom);
+    found.notable = diagnosis.notable;
+    const Trials* const trials = found.trials = trials_of(found, result);
+    found.cause = trials != nullptr ? trials->cause : diagnosis.root.cause;
+    found.blame = trials != nullptr ? trials->blame : diagnosis.untested_blame();
+    found.text = trials != nullptr ? trials->text : diagnosis.text(found.blame, *run);
+    found.summary =
+        cell->runs.size() > 1 ? fmt::format("{} (seed {})", found.text, run->seed) : found.text;
   }
   return all;
 }

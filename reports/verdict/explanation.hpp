@@ -4,30 +4,34 @@
 
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "reports/diagnosis/diagnosis.hpp"
-#include "reports/record/harm_cause.hpp"
+#include "reports/record/cause.hpp"
 
 namespace drydock::reports {
 
-// It is empty if the run supports no cause.
-using TypedCause = std::variant<std::monostate, HarmCause, Cause>;
-std::string_view cause_name(const TypedCause& cause);
-
 // Without a symptom, it returns the cause of the run's largest loss.
-TypedCause cause_in(const RunResult& run, std::optional<Symptom> symptom);
+Cause cause_in(const RunResult& run, std::optional<Symptom> symptom);
 
 struct Explanation {
   const CellResult* cell = nullptr;
   std::uint64_t seed = 0;          // That of the worst run.
   std::optional<Symptom> symptom;  // It is unset for a loss.
-  TypedCause cause;
+  Cause cause = Cause::unknown;
   std::string text;          // What happened and why, without a full stop.
   std::string summary = {};  // The most important part of the text.
-  std::string remedy = {};   // It is empty for a loss, for which the result has advice.
-  bool notable = true;       // See Diagnosis.
+  Blame blame = {};
+  const Trials* trials = nullptr;  // It is null unless this run was repeated.
+  bool notable = true;             // See Diagnosis.
+
+  // Returns the effect of a tested fix. It is empty for a loss, for which the result has advice.
+  std::string remedy() const {
+    return symptom && trials != nullptr && trials->fix ? trials->effect : "";
+  }
+  std::string_view cause_name() const {
+    return symptom ? diagnosis_name_of(cause) : name_of(cause);
+  }
 };
 
 // Returns one for each cell with a loss, in the order of `by_interest`, and then one for each other

@@ -54,9 +54,9 @@ Harm harm_of(const CellResult& cell, const std::string& group) {
     worst = rank;
     harm.worst_seed = run.seed;
   }
-  if (harm.causes.contains(HarmCause::state_files) && !harm.causes.contains(HarmCause::no_writes))
+  if (harm.causes.contains(Cause::state_files) && !harm.causes.contains(Cause::no_writes))
     harm.stays_down = false;
-  if (!harm.stays_down) harm.causes.erase(HarmCause::no_writes);
+  if (!harm.stays_down) harm.causes.erase(Cause::no_writes);
   std::ranges::stable_sort(degradations, {}, &Degradation::failing_ns);
   if (!degradations.empty()) harm.degradation = degradations[(degradations.size() - 1) / 2];
   return harm;

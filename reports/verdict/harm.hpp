@@ -5,8 +5,8 @@
 #include <string>
 
 #include "reports/loss/kinds.hpp"
+#include "reports/record/cause.hpp"
 #include "reports/record/drill_result.hpp"
-#include "reports/record/harm_cause.hpp"
 
 namespace drydock::reports {
 
@@ -31,7 +31,7 @@ struct Harm {
   std::uint64_t worst_seed = 0;
 
   bool fails_to_start() const {
-    return causes.contains(HarmCause::state_files) || causes.contains(HarmCause::failed_start);
+    return causes.contains(Cause::state_files) || causes.contains(Cause::failed_start);
   }
   bool has_answer() const { return lost > 0 || (!unread && !missed && acked > 0); }
 };

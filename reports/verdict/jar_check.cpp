@@ -59,7 +59,7 @@ JarFinding finding_of(const JarTrial& trial, const FaultCase& predicted) {
   return deciding;
 }
 
-const JarCheck::Row* JarCheck::row_of(HarmCause cause) const {
+const JarCheck::Row* JarCheck::row_of(Cause cause) const {
   const auto row =
       std::ranges::find(rows, cause, [](const Row& each) { return each.predicted.cause; });
   return row == rows.end() ? nullptr : &*row;

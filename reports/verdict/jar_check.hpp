@@ -36,10 +36,10 @@ std::string_view name_of(JarOutcome outcome);
 
 struct JarFinding {
   JarOutcome outcome = JarOutcome::not_run;
-  HarmCause cause = HarmCause::count_;  // It is set with the first two outcomes.
-  HarmSighting seen = {};               // Its seed is that of the deciding run.
-  std::int64_t runs = 0;                // Those with this outcome.
-  std::string why = {};                 // The reason for `no_answer`.
+  Cause cause = Cause::count_;  // It is set with the first two outcomes.
+  HarmSighting seen = {};       // Its seed is that of the deciding run.
+  std::int64_t runs = 0;        // Those with this outcome.
+  std::string why = {};         // The reason for `no_answer`.
 
   bool is_harm() const { return outcome <= JarOutcome::other_loss; }
 };
@@ -61,7 +61,7 @@ struct JarCheck {
   std::vector<std::string> warnings = {};  // Sentences on unused settings and on outages.
 
   // Returns null if that cause was not checked.
-  const Row* row_of(HarmCause cause) const;
+  const Row* row_of(Cause cause) const;
 };
 
 }  // namespace drydock::reports

@@ -82,7 +82,7 @@ Risk risk_of(RiskKind kind, const Finding& finding, const DrillResult& result) {
     if (risk_kind_of(cause, seen.onset) == kind)
       risk.causes.emplace_back(definition_of(cause).name);
   }
-  for (const LossKind each : finding.harm.kinds) risk.loss_kinds.emplace_back(name_of(each));
+  for (const Cause each : finding.harm.kinds) risk.loss_kinds.emplace_back(name_of(each));
   if (!result.advice || kind != RiskKind::loss) return risk;
   risk.closed_by = fault.precaution;
   for (const Fix& fix : result.advice->fixes) {
@@ -108,7 +108,7 @@ void add_later_losses(const FaultCases& losses, std::vector<Finding>& findings) 
 
 }  // namespace
 
-RiskKind risk_kind_of(HarmCause cause, Onset onset) {
+RiskKind risk_kind_of(Cause cause, Onset onset) {
   const RiskKind harm = definition_of(cause).harm;
   return harm == RiskKind::loss && onset != Onset::now ? RiskKind::damaged_copy : harm;
 }
@@ -128,7 +128,7 @@ Harm harm_of(const CellResult& cell, const StudiedFault& fault) {
   };
   if (fault.tier == FaultTier::crossed && std::ranges::none_of(cell.runs, fails_for_long))
     harm.stays_down = false;
-  if (fault.tier == FaultTier::window || !harm.stays_down) harm.causes.erase(HarmCause::no_writes);
+  if (fault.tier == FaultTier::window || !harm.stays_down) harm.causes.erase(Cause::no_writes);
   if (harm.lost == 0 && fault.tier == FaultTier::basic && !fault.gap.empty())
     add_sighting(harm.causes, fault.gap_cause, {.seed = harm.worst_seed});
   return harm;
@@ -164,7 +164,7 @@ std::vector<Risk> risks_of(const DrillResult& result) {
   }
   for (const FoundCause& found : result.study->found) {
     if (!found.is_new()) continue;
-    const HarmCauseDef& cause = definition_of(found.cause);
+    const CauseDefinition& cause = definition_of(found.cause);
     risks.push_back(
         {.kind = risk_kind_of(found.cause, found.lost > 0 ? Onset::now : Onset::next_restart),
          .name = fmt::format("found-{}", cause.name),

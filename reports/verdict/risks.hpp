@@ -46,7 +46,7 @@ struct Risk {
 std::vector<Risk> risks_of(const DrillResult& result);
 
 // Returns the kind of risk for a cause: a loss that is still to come is a damaged copy.
-RiskKind risk_kind_of(HarmCause cause, Onset onset);
+RiskKind risk_kind_of(Cause cause, Onset onset);
 // Returns true for the kinds that `risks_of` takes from the causes, in place of a cell's own notes.
 bool is_found_by_cause(RiskKind kind);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/diagnosis/blame.hpp"
 #include "reports/expect/check_metrics.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/facts/checks.hpp"
@@ -92,7 +93,9 @@ class RunJudge {
     doubt("store-unread",
           {DoubtKind::store_unread, "the store could not be read back",
            failed_start ? "A broker failed to start; if the drill means that, expect failed_starts."
-                        : "Lengthen phases/heal until every group has a master that serves.",
+           : !unelected_broker(run_).empty()
+               ? "No broker of the SyncStateSet is left, so waiting longer does not help."
+               : "Lengthen phases/heal until every group has a master that serves.",
            !expects_failed_start() && run_.is_judged_by_sends()});
     if (!run_.note.empty()) run_.doubts.back().text += " (" + run_.note + ")";
   }

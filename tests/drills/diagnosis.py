@@ -189,7 +189,7 @@ def root_causes(session):
         {**drill(errors, later, conf={"flushDiskType": "SYNC_FLUSH"}), "behaviour": {"preset": "hardened"}},
     )
     session.check(
-        "a failed write", "because a write to the CommitLog of a failed after disk.error" in text, text
+        "a failed write", "because a write to the CommitLog of a failed, after disk.error" in text, text
     )
 
     broken = drill(
@@ -294,7 +294,8 @@ def impatient_master(session):
 
 def open_files(session):
     session.expect("the shipped drill holds, and names the limit of open files",
-                   ["run", ROOT / "scenarios/storage/descriptors.json", "--seed", "1"], 0, "ulimit -n")
+                   ["run", ROOT / "scenarios/storage/descriptors.json", "--seed", "1"], 0,
+                   "open_files=65536")
 
 
 if __name__ == "__main__":

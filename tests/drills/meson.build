@@ -166,6 +166,7 @@ foreach script : [
   'store_verify',
   'stored_formats',
   'tables',
+  'tested_causes',
   'tiered',
   'timing',
   'topics',

@@ -6,8 +6,8 @@
 
 namespace drydock::test::loss_kinds_test {
 
+using reports::Cause;
 using reports::CopyEnd;
-using reports::LossKind;
 using reports::LossKinds;
 
 // Broker "a" leads from 0, truncates the message at 500 and is read. Broker "b" leads from `b_ns`.
@@ -23,14 +23,14 @@ LossKinds kinds_after_truncation(reports::CopyHistory on_b, std::int64_t b_ns) {
 }
 
 TEST(LossKinds, ATruncationThatFollowsAMasterHasThatMastersCause) {
-  EXPECT_EQ(kinds_after_truncation({}, 300), LossKinds{LossKind::not_replicated});
+  EXPECT_EQ(kinds_after_truncation({}, 300), LossKinds{Cause::not_replicated});
   EXPECT_EQ(kinds_after_truncation({.end = CopyEnd::page_cache_lost, .ended_ns = 200}, 300),
-            LossKinds{LossKind::unflushed});
+            LossKinds{Cause::unflushed});
 }
 
 TEST(LossKinds, AnyOtherTruncationIsDamage) {
-  EXPECT_EQ(kinds_after_truncation({}, 700), LossKinds{LossKind::log_damaged});
-  EXPECT_EQ(kinds_after_truncation({.end = CopyEnd::kept}, 300), LossKinds{LossKind::log_damaged});
+  EXPECT_EQ(kinds_after_truncation({}, 700), LossKinds{Cause::log_damaged});
+  EXPECT_EQ(kinds_after_truncation({.end = CopyEnd::kept}, 300), LossKinds{Cause::log_damaged});
 }
 
 TEST(LossKinds, ALaterIncarnationsRecordAtTheSameOffsetIsNoCopy) {

@@ -37,6 +37,7 @@
 #include "tools/experiment/drill_advice.hpp"
 #include "tools/experiment/fix_files.hpp"
 #include "tools/experiment/loss_search.hpp"
+#include "tools/search/findings.hpp"
 #include "tools/support/drill_list.hpp"
 #include "tools/support/exit_status.hpp"
 #include "tools/support/interrupts.hpp"
@@ -253,6 +254,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
            : options.world->virtual_time
                ? run_batch(experiment, batch_options)
                : run_batch_on_linux(experiment, batch_options, options, drill.hosts_file);
+  if (!drill.main_job) result.matching_defect = matching_defect(experiment, result);
   std::string written;
   try {
     if (drill.main_job) {

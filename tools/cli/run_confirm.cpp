@@ -25,7 +25,7 @@ using reports::JarTrial;
 
 constexpr std::size_t kConfirmSeedsMax = 3;
 
-bool is_confirmed(reports::HarmCause cause) {
+bool is_confirmed(reports::Cause cause) {
   return loses_messages(cause) || definition_of(cause).harm == reports::RiskKind::broker_down;
 }
 
@@ -226,7 +226,7 @@ void warn_of_endless_outages(const reports::Fix& fix, reports::JarCheck& check) 
   for (const reports::JarCheck::Row& row : check.rows) {
     const std::string& name = row.predicted.name;
     const bool stays_down = std::ranges::any_of(row.fixed.runs, [](const reports::JarRun& run) {
-      return run.causes.contains(reports::HarmCause::no_writes);
+      return run.causes.contains(reports::Cause::no_writes);
     });
     if (!stays_down || scenarios::basic_part({name}).empty() || lists(fix.outlook.endless, name))
       continue;

@@ -172,7 +172,11 @@ int why(const WhyOptions& options) {
     result.advice = std::make_shared<reports::Advice>(std::move(advice));
   }
   print_plain(reports::first_screen(result, terminal_width()));
-  if (!result.advice) return conclude_why(result, !result.remedies.empty(), untried);
+  const auto has_cure = [](const auto& each) {
+    return each.second.fix && each.second.fix->is_cure;
+  };
+  if (!result.advice)
+    return conclude_why(result, std::ranges::any_of(result.trials, has_cure), untried);
   print_plain("\n" + reports::table_of(changes, "lrrrrr") +
               "Counts are sums over all runs, and times are medians. Sends are timed before any "
               "fault.\n");

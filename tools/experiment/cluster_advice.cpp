@@ -40,8 +40,8 @@ std::map<reports::Cause, DegradedRun> degraded_runs(const Observations& all) {
         const std::pair rank(slow, slow ? found.slow_ns : found.failed);
         if ((slow || (diagnosis.symptom == reports::Symptom::failed_sends &&
                       outlasts_outage(found.failing_ns, run))) &&
-            rank > worst[diagnosis.cause].rank)
-          worst[diagnosis.cause] = {rank, &seen, i, diagnosis};
+            rank > worst[diagnosis.root.cause].rank)
+          worst[diagnosis.root.cause] = {rank, &seen, i, diagnosis};
       }
     }
   }
@@ -56,14 +56,17 @@ std::vector<reports::DegradedSends> advise_on_sends(const Observations& all,
   std::vector<reports::DegradedSends> degraded;
   for (const auto& [rank, seen, run, diagnosis] : runs) {
     const reports::Degradation found = seen->result.runs.at(run).health.degradation;
-    const std::string remedy = simulated_remedy(
-        *seen->experiment, pool, {.id = seen->result.id, .runs = {seen->result.runs.at(run)}},
-        diagnosis, scenarios::client_proposals_for);
+    const reports::RunResult worst = seen->result.runs.at(run);
+    const scenarios::Relief relief =
+        simulated_remedy(*seen->experiment, pool, {.id = seen->result.id, .runs = {worst}},
+                         diagnosis, scenarios::client_proposals_for);
     degraded.push_back(
         {{seen->entry, seen->condition},
-         std::string(name_of(diagnosis.cause)),
-         diagnosis.text,
-         remedy.empty() ? std::string(general_advice(diagnosis.cause)) : "Use " + remedy,
+         std::string(diagnosis_name_of(diagnosis.root.cause == reports::Cause::unknown
+                                           ? reports::Cause::bare_fault
+                                           : diagnosis.root.cause)),
+         diagnosis.text(diagnosis.untested_blame(), worst),
+         relief.fix ? "Use " + relief.effect : "",
          !rank.first && found.failed * 4 < found.sends});
   }
   return degraded;

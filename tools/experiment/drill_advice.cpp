@@ -3,17 +3,18 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <deque>
+#include <map>
 
+#include "reports/diagnosis/blame.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
 #include "reports/verdict/summary.hpp"
 #include "scenarios/src/advice/adviser.hpp"
 #include "scenarios/src/advice/trial_change.hpp"
-#include "scenarios/src/explore/moves.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 #include "tools/batch/memory_limit.hpp"
 #include "tools/batch/runs.hpp"
+#include "tools/experiment/removals.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -102,67 +103,66 @@ scenarios::Adviser adviser_for(const scenarios::Experiment& experiment, const Ad
           }};
 }
 
-struct ReducedRun {
-  RunResult run;
-  // The faults and operator's steps of `run` without any one of which the symptom is nearly gone.
-  std::vector<std::string> needed = {};
-  bool needs_step = false;
+// Repeats the runs of one drill. Its symptoms share the repetitions, and the budget for them.
+class Repeats {
+ public:
+  // The arguments must outlive this object.
+  Repeats(const scenarios::Experiment& experiment, const AdviceRuns& means, bool is_thorough)
+      : experiment_(experiment), means_(means), is_thorough_(is_thorough) {}
+
+  Removals& removals_of(const CellResult& cell, const RunResult& run) {
+    const auto repeat = [this](const Trial& trial) -> std::optional<RunResult> {
+      const Observations seen = observe_trials({{trial}}, means_, "");
+      return seen.empty() ? std::nullopt : std::optional(seen.front().result.runs.front());
+    };
+    return removals_
+        .try_emplace({cell.id, run.seed},
+                     trial_of(experiment_, cell_of(experiment_, cell), run.seed), run, repeat)
+        .first->second;
+  }
+
+  // Unless `is_shown`, it uses only the runs that are known. A run without any fault would double
+  // the cost of a small drill, so one that passes does not get it.
+  reports::Blame blame(const CellResult& cell, const RunResult& run, const Measure& measure,
+                       bool is_shown) {
+    int none = 0;
+    const bool doubts_last_fault =
+        is_thorough_ || (is_shown && run.verdict != reports::Verdict::pass);
+    return removals_of(cell, run).blame(measure, doubts_last_fault, is_shown ? budget_ : none);
+  }
+
+  scenarios::Adviser& adviser_of(const CellResult& cell, const RunResult& run) {
+    const std::pair key(cell.id, run.seed);
+    if (!advisers_.contains(key))
+      advisers_.emplace(key, adviser_for(experiment_, means_, {with_one_run(cell, run)}));
+    return advisers_.at(key);
+  }
+
+ private:
+  using RunKey = std::pair<reports::CellId, std::uint64_t>;
+  static constexpr int kBriefRuns = 16;
+  static constexpr int kThoroughRuns = 100;
+
+  const scenarios::Experiment& experiment_;
+  const AdviceRuns& means_;
+  bool is_thorough_;
+  int budget_ = is_thorough_ ? kThoroughRuns : kBriefRuns;
+  std::map<RunKey, Removals> removals_;
+  std::map<RunKey, scenarios::Adviser> advisers_;
 };
 
-// Removes one fault after another, for as long as nine tenths of the symptom stay. An operator's
-// step stays too, because it only reacts to a fault.
-ReducedRun with_needed_faults(Trial trial, const RunResult& whole, const AdviceRuns& means,
-                              const std::function<std::int64_t(const RunResult&)>& amount_in,
-                              bool counts_from_fault = false) {
-  const std::int64_t amount = amount_in(whole);
-  ReducedRun reduced{whole};
-  const auto is_candidate = [](const reports::FaultFact& fault) {
-    return fault.breaks || fault.began_ns >= 0;
-  };
-  for (std::size_t i = whole.faults.size(); i-- > 0;) {
-    const reports::FaultFact& fault = whole.faults[i];
-    if (!is_candidate(fault)) continue;
-    std::int64_t left = 0;
-    // The only fault of a run without steps needs no experiment.
-    if (std::ranges::count_if(reduced.run.faults, is_candidate) > 1) {
-      const Trial fewer = without_faults(trial, i, 1);
-      const Observations after = observe_trials({{fewer}}, means, "");
-      if (after.empty()) continue;
-      left = amount_in(after.front().result.runs.front());
-      if (fault.breaks && left >= amount - amount / 10) {
-        trial = fewer;
-        reduced.run = after.front().result.runs.front();
-        continue;
-      }
-      // A cluster that stays down shows few symptoms, which is no credit to the missing step.
-      if (after.front().harm.unread || after.front().harm.stays_down) continue;
-      // Steps alone have no measured outage, even if their sends fail as before.
-      const RunResult& rest = after.front().result.runs.front();
-      if (counts_from_fault && !rest.fault_took_effect() && rest.health.sends_failed() > 0)
-        continue;
-    }
-    if (left > amount / 10) continue;
-    reduced.needed.insert(reduced.needed.begin(), fault.what() + " on " + fault.target);
-    reduced.needs_step = reduced.needs_step || !fault.breaks;
-  }
-  return reduced;
-}
-
-std::vector<std::string> broken_in(const RunResult& run) {
-  std::vector<std::string> faults;
-  for (const reports::FaultFact& fault : run.faults) {
-    if (fault.breaks && fault.began_ns >= 0) faults.push_back(fault.what() + " on " + fault.target);
-  }
-  return faults;
-}
-
-std::string needed_in_words(const RunResult& whole, const ReducedRun& reduced) {
-  if (reduced.needs_step && reduced.needed.size() > 1)
-    return fmt::format("The loss needs {} together.", reports::in_a_list(reduced.needed));
-  const std::vector<std::string> needed = broken_in(reduced.run);
-  if (broken_in(whole).size() < 2 || needed.empty()) return "";
-  return fmt::format("Of the run's {} faults, the loss needs {}: {}.", broken_in(whole).size(),
-                     needed.size(), fmt::join(needed, "; "));
+std::string needed_in_words(const RunResult& run, const reports::Blame& blame) {
+  using enum reports::Blame::Proof;
+  const auto began =
+      std::ranges::count_if(run.faults, [](const auto& each) { return each.began_ns >= 0; });
+  const reports::FaultIndices faults = blame.faults();
+  if (blame.proof == none || (began == 1 && !faults.empty())) return "";
+  if (faults.empty()) return "Messages are also lost without any fault.";
+  if (blame.proof == any_set)
+    return fmt::format("Messages are lost with {}.", blame_text(blame, run));
+  if (std::ssize(faults) == began) return fmt::format("The loss needs {}.", blame_text(blame, run));
+  return fmt::format("Of the run's {} faults, the loss needs {}: {}.", began, faults.size(),
+                     faults_text(faults, run));
 }
 
 // Counts the lost messages by the fault that took their last copy, or by "" if no fault did.
@@ -193,9 +193,8 @@ std::vector<CellResult> losing_cells(const scenarios::Experiment& experiment,
   return cells;
 }
 
-void keep_advice(reports::Advice advice, const CellResult& worst,
-                 const scenarios::Experiment& experiment, const AdviceRuns& means,
-                 reports::DrillResult& result) {
+void keep_advice(reports::Advice advice, scenarios::Adviser& adviser, const CellResult& worst,
+                 Repeats& repeats, reports::DrillResult& result) {
   const RunResult& run = worst_loss(worst);
   // Fewer faults can lose messages in another way, which does not explain this loss.
   const auto counts = losses_by_fault(run);
@@ -203,68 +202,69 @@ void keep_advice(reports::Advice advice, const CellResult& worst,
   const auto loses = [&](const RunResult& other) {
     return most != counts.end() && losses_by_fault(other).contains(most->first) ? 1 : 0;
   };
-  advice.needed_faults = needed_in_words(
-      run, with_needed_faults(trial_of(experiment, cell_of(experiment, worst), run.seed), run,
-                              means, loses));
+  reports::Trials trials{.cell = reports::text_of(worst.id), .seed = run.seed};
+  // The copies of a lost message show whether the only fault has removed them.
+  const bool is_traced = most != counts.end() && !most->first.empty();
+  trials.blame = repeats.blame(worst, run, {loses, is_traced}, true);
+  advice.needed_faults = needed_in_words(run, trials.blame);
+  for (const Observation& seen :
+       adviser.fix().empty() ? Observations() : adviser.under(adviser.fix())) {
+    const auto same = std::ranges::find(seen.result.runs, run.seed, &RunResult::seed);
+    if (adviser.before().at(std::stoul(seen.name)).result.id == worst.id &&
+        same != seen.result.runs.end())
+      trials.fix = {fix_parts_of(adviser.fix()), std::ssize(run.loss.lost),
+                    std::ssize(same->loss.lost), advice.ends_all_loss()};
+  }
+  result.trials[reports::kLossName] = std::move(trials);
   result.advice = std::make_shared<reports::Advice>(std::move(advice));
 }
 
-// Returns the diagnosis of the `whole` run, corrected by the runs with fewer faults.
-std::string cause_by_experiment(const reports::Diagnosis& found, const RunResult& whole,
-                                const ReducedRun& reduced) {
-  const std::vector<reports::Diagnosis> diagnoses = diagnose(reduced.run);
-  const auto proved = std::ranges::find(diagnoses, found.symptom, &reports::Diagnosis::symptom);
-  const std::vector<std::string> left = broken_in(reduced.run);
-  // With fewer faults, the symptom can have another cause, which does not explain this run.
-  if (proved == diagnoses.end() || proved->cause != found.cause) {
-    const std::int64_t amount = amount_of(found.symptom, whole);
-    const bool is_same = amount_of(found.symptom, reduced.run) - amount <= amount / 10;
-    for (const std::string& fault : broken_in(whole)) {
-      if ((is_same || found.text.contains(fault)) && !std::ranges::contains(left, fault))
-        return fmt::format("{}. This also happens without {}, so the cause is uncertain",
-                           found.text, fault);
-    }
-    return found.text;
-  }
-  std::string text = proved->text;
-  if (reduced.needed.size() > 1) {
-    text += fmt::format(". It needs {} together", reports::in_a_list(reduced.needed));
-  } else if (left.size() > 1) {
-    // The symptom is smaller without any one of them, so none is the cause by itself.
-    const auto named = std::ranges::find_if(left, [&](auto& each) { return text.ends_with(each); });
-    if (named != left.end() && !text.contains("one or more of")) {
-      text.replace(text.size() - named->size(), named->size(), reports::in_a_list(left));
-    }
-    // Any other cause describes what one of these faults does.
-    const bool fits_all =
-        found.cause == reports::Cause::fault || found.cause == reports::Cause::retries;
-    if (const std::size_t at = text.find(", because "); !fits_all && at != std::string::npos)
-      text.insert(at + 1, " partly");
-  }
-  if (amount_of(found.symptom, reduced.run) != amount_of(found.symptom, whole))
-    text += ". These figures are from a run without the other faults";
-  return text;
+// The run with the fewest faults can show a cause that the whole run hides. It can also show that
+// the symptom does not need what the whole run has recorded.
+reports::RootCause proved_cause(const reports::Diagnosis& found, const RunResult& whole,
+                                const reports::Blame& blame, const RunResult& smallest) {
+  using enum reports::Cause;
+  const std::optional<reports::Diagnosis> alone = diagnosis_of(found.symptom, smallest);
+  const reports::RootCause plain{blame.sets.empty() ? unknown : bare_fault, ""};
+  if (!alone || blame.sets.size() > 1) return found.root.cause == retries ? found.root : plain;
+  if (alone->root.cause == found.root.cause && found.root.cause != bare_fault)
+    return found.root.cause == unknown && found.root.text.empty() ? plain : found.root;
+  const bool is_alike = amount_of(found.symptom, smallest) / 2 <= amount_of(found.symptom, whole);
+  return is_alike && !alone->root.text.empty() ? alone->root : plain;
 }
 
-void advise_on_symptoms(const scenarios::Experiment& experiment, const AdviceRuns& means, bool all,
+void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeats, bool all,
                         reports::DrillResult& result) {
-  std::size_t shown = 0;
-  for (const reports::CellDiagnosis& found : reports::diagnose(result)) {
-    if (!all && (!found.diagnosis.notable || ++shown > reports::kDiagnosesInSummary)) continue;
-    const scenarios::Cell& cell = cell_of(experiment, *found.cell);
-    if (drill_of(experiment, cell).brokers.empty()) continue;
-    const reports::Symptom symptom = found.diagnosis.symptom;
-    const std::string name(name_of(symptom));
-    const ReducedRun reduced = with_needed_faults(
-        trial_of(experiment, cell, found.run->seed), *found.run, means,
-        [symptom](const RunResult& run) { return amount_of(symptom, run); },
-        symptom == reports::Symptom::outage || symptom == reports::Symptom::slowdown);
-    const std::string text = cause_by_experiment(found.diagnosis, *found.run, reduced);
-    if (text != found.diagnosis.text) result.causes[name] = text;
-    const std::string remedy =
-        adviser_for(experiment, means, {with_one_run(*found.cell, *found.run)})
-            .against(found.diagnosis, scenarios::proposals_for);
-    if (!remedy.empty()) result.remedies[name] = remedy;
+  using enum reports::Symptom;
+  std::vector<reports::CellDiagnosis> diagnoses = reports::diagnose(result);
+  // The others can then use the runs of those that the summary shows.
+  std::ranges::stable_partition(diagnoses, [](const auto& each) { return each.diagnosis.notable; });
+  std::size_t count = 0;
+  for (auto& [cell, run, diagnosis] : diagnoses) {
+    const bool is_shown = all || (diagnosis.notable && ++count <= reports::kDiagnosesInSummary);
+    if (drill_of(experiment, cell_of(experiment, *cell)).brokers.empty()) continue;
+    const reports::Symptom symptom = diagnosis.symptom;
+    reports::Trials trials{.cell = reports::text_of(cell->id), .seed = run->seed};
+    const Measure measure{[symptom](const RunResult& other) { return amount_of(symptom, other); },
+                          symptom == outage || symptom == slowdown || symptom == late};
+    if (!diagnosis.suspects.empty()) trials.blame = repeats.blame(*cell, *run, measure, is_shown);
+    if (trials.blame.proof == reports::Blame::Proof::none) {
+      trials.blame = diagnosis.untested_blame();
+    } else {
+      diagnosis.root =
+          proved_cause(diagnosis, *run, trials.blame, repeats.removals_of(*cell, *run).smallest());
+    }
+    trials.cause = diagnosis.root.cause;
+    trials.text = diagnosis.text(trials.blame, *run);
+    if (trials.blame.proof != reports::Blame::Proof::none && trials.blame.sets.empty())
+      trials.text += ". This also happens without any fault";
+    if (is_shown) {
+      scenarios::Relief relief =
+          repeats.adviser_of(*cell, *run).against(diagnosis, scenarios::proposals_for);
+      trials.fix = std::move(relief.fix);
+      trials.effect = std::move(relief.effect);
+    }
+    result.trials[std::string(name_of(symptom))] = std::move(trials);
   }
 }
 
@@ -292,9 +292,9 @@ std::vector<std::string> change_row(const std::string& change, const Observation
 
 }  // namespace
 
-std::string simulated_remedy(const scenarios::Experiment& experiment, const PoolOptions& pool,
-                             const CellResult& cell, const reports::Diagnosis& diagnosis,
-                             const scenarios::Propose& propose) {
+scenarios::Relief simulated_remedy(const scenarios::Experiment& experiment, const PoolOptions& pool,
+                                   const CellResult& cell, const reports::Diagnosis& diagnosis,
+                                   const scenarios::Propose& propose) {
   const AdviceRuns means{pool};
   return adviser_for(experiment, means, {cell}).against(diagnosis, propose);
 }
@@ -306,24 +306,27 @@ void advise_briefly(const scenarios::Experiment& experiment, const PoolOptions& 
   std::vector<CellResult> cells = losing_cells(experiment, result);
   cells.resize(std::min(cells.size(), kCellsMax));
   for (CellResult& cell : cells) cell = with_one_run(cell, worst_loss(cell));
+  Repeats repeats(experiment, means, false);
   if (!cells.empty()) {
-    keep_advice(adviser_for(experiment, means, cells).against_loss(scenarios::proposals_for),
-                cells.front(), experiment, means, result);
+    scenarios::Adviser adviser = adviser_for(experiment, means, cells);
+    keep_advice(adviser.against_loss(scenarios::proposals_for), adviser, cells.front(), repeats,
+                result);
   }
-  advise_on_symptoms(experiment, means, false, result);
+  advise_on_symptoms(experiment, repeats, false, result);
 }
 
 reports::Rows advise_thoroughly(const scenarios::Experiment& experiment, const AdviceRuns& means,
                                 reports::DrillResult& result, std::vector<std::string>& idle) {
   const std::vector<CellResult> losing = losing_cells(experiment, result);
+  Repeats repeats(experiment, means, true);
   if (losing.empty()) {
-    advise_on_symptoms(experiment, means, true, result);
+    advise_on_symptoms(experiment, repeats, true, result);
     return {};
   }
   scenarios::Adviser adviser = adviser_for(experiment, means, result.cells);
   reports::Advice advice = adviser.against_loss(scenarios::proposals_for);
   if (!advice.ends_all_loss()) advice = adviser.against_loss(scenarios::all_proposals_for);
-  keep_advice(std::move(advice), losing.front(), experiment, means, result);
+  keep_advice(std::move(advice), adviser, losing.front(), repeats, result);
 
   std::vector<Remedies> changes = adviser.proposals(scenarios::all_proposals_for);
   if (!adviser.fix().empty() && std::ranges::count(changes, adviser.fix()) == 0)

@@ -30,9 +30,10 @@ void advise_briefly(const scenarios::Experiment& experiment, const PoolOptions& 
 reports::Rows advise_thoroughly(const scenarios::Experiment& experiment, const AdviceRuns& means,
                                 reports::DrillResult& result, std::vector<std::string>& idle);
 
-// Returns a change that removes the symptom from the cell's only run, with its effect, or "".
-std::string simulated_remedy(const scenarios::Experiment& experiment, const PoolOptions& pool,
-                             const reports::CellResult& cell, const reports::Diagnosis& diagnosis,
-                             const scenarios::Propose& propose);
+// Tries changes against a symptom of the cell's only run.
+scenarios::Relief simulated_remedy(const scenarios::Experiment& experiment, const PoolOptions& pool,
+                                   const reports::CellResult& cell,
+                                   const reports::Diagnosis& diagnosis,
+                                   const scenarios::Propose& propose);
 
 }  // namespace drydock::cli

@@ -72,7 +72,7 @@ std::vector<reports::FoundCause> compare_causes(const ExplorationReport& report,
                                                 const std::string& directory) {
   std::vector<reports::FoundCause> all;
   for (const auto& [name, group] : report.causes()) {
-    reports::FoundCause found{present(reports::harm_cause_named(name)), group.runs};
+    reports::FoundCause found{present(reports::cause_named(name)), group.runs};
     const auto row =
         std::ranges::find(known, found.cause, [](const auto& each) { return each.example.cause; });
     scenarios::Trial trial = group.example.drawn.trial;

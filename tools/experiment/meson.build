@@ -11,4 +11,5 @@ command_sources += files(
   'found_causes.cpp',
   'loss_search.cpp',
   'main_job.cpp',
+  'removals.cpp',
 )

@@ -5,11 +5,15 @@
 
 #include "reports/expect/metrics.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/verdict/explanation.hpp"
 
 namespace drydock::cli {
 namespace {
 
 using JarFindings = std::vector<JarFinding>;
+using reports::Cause;
+
+std::string symptom_of(Cause cause) { return std::string(search_name_of(cause)); }
 
 // Returns an empty string for ordinary messages.
 std::string deferred_kind_in(const std::string& topic, const scenarios::Drill& drill) {
@@ -45,8 +49,8 @@ bool loss_begins_file(const reports::LossReport& loss, const scenarios::Cell& ce
 JarFindings store_losses(const reports::LossReport& loss, const scenarios::Cell& cell) {
   JarFindings found;
   for (const auto& [symptom, count] :
-       {std::pair("not-in-log", std::ssize(loss.lost) - loss.lost_in_log()),
-        std::pair("not-in-queue", loss.lost_in_log())}) {
+       {std::pair(symptom_of(Cause::log_damaged), std::ssize(loss.lost) - loss.lost_in_log()),
+        std::pair(symptom_of(Cause::not_in_queue), loss.lost_in_log())}) {
     if (count == 0) continue;
     found.push_back(
         {symptom, reports::counted(count, "acknowledged message") + " lost" +
@@ -61,12 +65,13 @@ JarFindings symptoms_of_copies(const reports::RunResult& run, bool must_be_whole
   JarFindings found;
   for (const reports::CopyAudit& copy : run.copies) {
     const std::string text = copy.broker + ": " + copy.detail;
-    if (copy.state == reports::CopyState::no_start) found.push_back({"failed-start", text});
+    if (copy.state == reports::CopyState::no_start)
+      found.push_back({symptom_of(Cause::failed_start), text});
     if (copy.state != reports::CopyState::damaged || !must_be_whole) continue;
-    found.push_back({copy.unqueued == copy.missing   ? "not-in-queue"
-                     : copy.uncopied == copy.missing ? "stalled-replica"
-                     : copy.leads                    ? "not-in-log"
-                                                     : "diverged-replica",
+    found.push_back({symptom_of(copy.unqueued == copy.missing   ? Cause::not_in_queue
+                                : copy.uncopied == copy.missing ? Cause::stalled_slave
+                                : copy.leads                    ? Cause::log_damaged
+                                                                : Cause::diverged_slave),
                      text});
   }
   return found;
@@ -103,14 +108,14 @@ bool follows_from_damage(const std::string& check) {
          manner_of_stall == "livelocked";
 }
 
-JarFindings symptoms_of(const reports::RunResult& run, const scenarios::Experiment& experiment) {
+JarFindings symptoms_of(const reports::RunResult& run, const scenarios::Drill& drill,
+                        const scenarios::Cell& cell) {
   const auto failed = [&run](const char* check) {
     return std::ranges::count(run.failed_checks, check) > 0;
   };
   const bool lost = failed("acked-loss") || failed("not-in-queue");
-  const JarFindings deferred = lost ? deferred_losses(run, experiment.drill) : JarFindings();
-  JarFindings found =
-      lost && deferred.empty() ? store_losses(run.loss, experiment.cells.front()) : JarFindings();
+  const JarFindings deferred = lost ? deferred_losses(run, drill) : JarFindings();
+  JarFindings found = lost && deferred.empty() ? store_losses(run.loss, cell) : JarFindings();
   const bool names_loss = !found.empty() || !deferred.empty();
   for (JarFinding& each :
        symptoms_of_copies(run, failed("latent_loss") || failed("replicas.unequal"))) {
@@ -170,14 +175,11 @@ bool has_sign(JarFinding& finding, const scenarios::DefectSign& sign, const repo
   return true;
 }
 
-}  // namespace
-
-std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
-                                    const reports::RunResult& run, const LogLines& log) {
-  if (run.failed_checks.empty() || !run.has_figures()) return {};
+JarFindings with_defects(JarFindings findings, const scenarios::Drill& drill,
+                         const reports::RunResult& run, const LogLines& log) {
+  if (findings.empty()) return findings;
   const std::vector<reports::KnownDefect> exposed =
-      make_experiment(experiment.drill, {}, {}, {.whole_cluster = true}).facts.defects;
-  JarFindings findings = symptoms_of(run, experiment);
+      make_experiment(drill, {}, {}, {.whole_cluster = true}).facts.defects;
   for (JarFinding& finding : findings) {
     for (const scenarios::DefectRow& row : scenarios::defect_table()) {
       if (std::ranges::count(exposed, row.id, &reports::KnownDefect::id) == 0) continue;
@@ -187,6 +189,34 @@ std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
     }
   }
   return findings;
+}
+
+}  // namespace
+
+std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
+                                    const reports::RunResult& run, const LogLines& log) {
+  if (run.failed_checks.empty() || !run.has_figures()) return {};
+  return with_defects(symptoms_of(run, experiment.drill, experiment.cells.front()),
+                      experiment.drill, run, log);
+}
+
+std::optional<reports::MatchingDefect> matching_defect(const scenarios::Experiment& experiment,
+                                                       const reports::DrillResult& result) {
+  for (const reports::CellResult* const cell : by_interest(result)) {
+    const scenarios::Cell& own =
+        *std::ranges::find(experiment.cells, cell->id, &scenarios::Cell::id);
+    const scenarios::Drill& drill = drill_of(experiment, own);
+    // Reading a run takes time, so only the first with the cell's verdict is examined.
+    const auto run = std::ranges::find(cell->runs, cell->verdict, &reports::RunResult::verdict);
+    if (drill.brokers.empty() || run == cell->runs.end() || !run->has_figures()) continue;
+    for (const JarFinding& finding :
+         with_defects(symptoms_of(*run, drill, own), drill, *run, run->health.sign_lines)) {
+      const scenarios::DefectRow* const defect = finding.defect;
+      if (defect != nullptr && (defect->simulated || experiment.world().rocketmq))
+        return reports::MatchingDefect{defect->id, defect->text, reports::text_of(cell->id), run->seed};
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace drydock::cli

@@ -26,6 +26,10 @@ struct JarFinding {
 std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
                                     const reports::RunResult& run, const LogLines& log);
 
+// Returns the first known defect whose signs a run of a drill has, in any world.
+std::optional<reports::MatchingDefect> matching_defect(const scenarios::Experiment& experiment,
+                                                       const reports::DrillResult& result);
+
 // Returns the lines of finding.txt. The first finding, if there is one, names the run.
 std::vector<std::string> finding_text(const scenarios::Experiment& experiment,
                                       const reports::RunResult& run, const LogLines& log,

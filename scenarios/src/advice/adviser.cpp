@@ -12,21 +12,20 @@
 namespace drydock::scenarios {
 namespace {
 
-using reports::LossKind;
-using reports::Symptom;
+using reports::Cause;
 
 Problem problem_of(const Observation& seen) {
   Problem problem{drill_of(*seen.experiment, *seen.cell), *seen.cell, seen.harm.kinds,
                   !seen.window && (seen.harm.stays_down || seen.harm.acked == 0)};
   // A loss that was not seen, or whose store cannot be read, may be of any ordinary kind.
   if (problem.losses.empty() && !seen.is_safe()) {
-    problem.losses = {LossKind::not_replicated};
-    if (seen.may_lose) problem.losses.insert({LossKind::unflushed, LossKind::in_pool});
+    problem.losses = {Cause::not_replicated};
+    if (seen.may_lose) problem.losses.insert({Cause::unflushed, Cause::in_pool});
   }
-  if (seen.harm.causes.contains(reports::HarmCause::not_in_queue) ||
-      seen.harm.causes.contains(reports::HarmCause::queues_truncated))
-    problem.losses.insert(LossKind::not_in_queue);
-  problem.deletes_unread = seen.harm.causes.contains(reports::HarmCause::deleted_unread);
+  if (seen.harm.causes.contains(reports::Cause::not_in_queue) ||
+      seen.harm.causes.contains(reports::Cause::queues_truncated))
+    problem.losses.insert(Cause::not_in_queue);
+  problem.deletes_unread = seen.harm.causes.contains(reports::Cause::deleted_unread);
   return problem;
 }
 
@@ -46,7 +45,7 @@ bool has_unread_copy(const reports::RunResult& run) {
 
 // Counts the causes of damaged copies. Entries are not counted, because most show them by chance.
 std::int64_t later_losses(const Observations& all, const auto& counts) {
-  std::set<reports::HarmCause> causes;
+  std::set<reports::Cause> causes;
   for (const Observation& seen : all) {
     for (const auto& [cause, sighting] : seen.harm.causes) {
       if (risk_kind_of(cause, sighting.onset) == reports::RiskKind::damaged_copy && counts(cause))
@@ -77,53 +76,6 @@ reports::TriedChange tried_change(const Remedies& change, const Observations& be
   }
   for (const Observation& seen : after) tried.cells.push_back(seen.result);
   return tried;
-}
-
-// Longer time-outs turn failed sends into slow ones, so that no more messages get through. Runs can
-// differ in length, so this compares the time in which the topic delivered less than half as much.
-bool delivers_enough(Symptom symptom, const reports::RunResult& before,
-                     const reports::RunResult& after) {
-  constexpr std::int64_t kToleranceNs = 10'000'000'000;
-  if (symptom != Symptom::failed_sends && symptom != Symptom::outage) return true;
-  return amount_of(Symptom::slowdown, after) <=
-             std::max(amount_of(Symptom::slowdown, before) / 4 * 3, kToleranceNs) ||
-         amount_of(Symptom::outage, before) == reports::kEndlessOutage;
-}
-
-// A remedy must remove nine tenths of a count or a latency, or a quarter of a wait. It must not
-// lose more messages, or leave the cluster unwritable.
-bool relieves(Symptom symptom, const Observation& was, const Observation& is) {
-  const reports::RunResult& before = was.result.runs.front();
-  const reports::RunResult& after = is.result.runs.front();
-  if (is.harm.unread || is.harm.acked == 0 || is.harm.lost > was.harm.lost) return false;
-  if (after.fault_took_effect() && before.rto.fault_ns && !after.rto.fault_ns) return false;
-  if (after.fault_took_effect() != before.fault_took_effect()) return false;
-  if (!delivers_enough(symptom, before, after)) return false;
-  const std::int64_t amount = amount_of(symptom, before);
-  const bool wait =
-      symptom == Symptom::outage || symptom == Symptom::late || symptom == Symptom::late_delayed;
-  return amount_of(symptom, after) <= (wait ? amount / 4 * 3 : amount / 10);
-}
-
-std::string relief_in_words(const Remedies& change, Symptom symptom,
-                            const reports::RunResult& before, const reports::RunResult& after) {
-  const auto difference = [&](Symptom of) {
-    std::string name(of == Symptom::late       ? "the consumer's wait"
-                     : of == Symptom::slowdown ? "time below half of the rate"
-                                               : name_of(of));
-    std::ranges::replace(name, '-', ' ');
-    return fmt::format("{} {} -> {}", name, amount_text(of, amount_of(of, before)),
-                       amount_text(of, amount_of(of, after)));
-  };
-  std::string text = fmt::format("{}: {} in the same run", text_of(change), difference(symptom));
-  for (const Symptom other : {Symptom::unread, Symptom::skipped, Symptom::failed_sends}) {
-    if (amount_of(other, after) > amount_of(other, before)) text += ", but " + difference(other);
-  }
-  text += ".";
-  for (const Remedy& remedy : change) {
-    if (!remedy.cost.empty()) text += " " + remedy.cost;
-  }
-  return text;
 }
 
 // Returns the worst defect that only the changed cluster has and that rules the change out, or
@@ -249,7 +201,7 @@ Adviser::Score Adviser::score_of(const Observations& after, Goal goal) const {
       ++score[3];
     }
   }
-  score[4] = later_losses(after, [&](reports::HarmCause cause) {
+  score[4] = later_losses(after, [&](reports::Cause cause) {
     return goal == Goal::rank || std::ranges::any_of(before_, [cause](const Observation& seen) {
              return seen.harm.causes.contains(cause);
            });
@@ -354,21 +306,6 @@ reports::Advice Adviser::against_loss(const Propose& propose) {
   }
   add_tried(propose, advice);
   return advice;
-}
-
-std::string Adviser::against(const reports::Diagnosis& diagnosis, const Propose& propose) {
-  const Observation& seen = before_.front();
-  const Problem problem{.drill = drill_of(*seen.experiment, *seen.cell),
-                        .cell = *seen.cell,
-                        .cause = diagnosis.cause};
-  for (const Remedies& change : propose(problem)) {
-    const Observations& after = under(change);
-    if (change.empty() || after.empty() || !relieves(diagnosis.symptom, seen, after.front()))
-      continue;
-    return relief_in_words(change, diagnosis.symptom, seen.result.runs.front(),
-                           after.front().result.runs.front());
-  }
-  return "";
 }
 
 }  // namespace drydock::scenarios

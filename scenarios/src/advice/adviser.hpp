@@ -3,6 +3,7 @@
 //
 //   proposals       the changes that suit a typed cause, from the HA mode and from the store
 //   adviser         the search, which simulates each proposal and keeps those that help
+//   relief          the search for a change against a symptom other than a loss
 //   offers          the choice of the fixes that the main job offers
 //   steps           how far the main job searches, and the fixes of its first screen
 //   strongest       the search for a cluster that survives every single fault
@@ -69,6 +70,12 @@ using Propose = std::function<std::vector<Remedies>(const Problem&)>;
 // How far the search for fixes goes. Each value includes those before it.
 enum class Reach : std::uint8_t { settings, hosts, modes, strongest };
 
+// What the changes against one symptom did. See reports::Trials.
+struct Relief {
+  std::optional<reports::TestedFix> fix;
+  std::string effect;
+};
+
 class Adviser {
  public:
   Adviser(Observations before, Simulate simulate);
@@ -88,8 +95,9 @@ class Adviser {
   // Returns the fewest new hosts that a move to another mode needs.
   std::int64_t hosts_of_a_move(const Propose& alternatives);
 
-  // Returns a change with its effect, or "". There must be one observation with one run.
-  std::string against(const reports::Diagnosis& diagnosis, const Propose& propose);
+  // Returns the first change that removes the symptom, or else the one that lessens it most. There
+  // must be one observation with one run.
+  Relief against(const reports::Diagnosis& diagnosis, const Propose& propose);
 
   const Observations& before() const { return before_; }
   // Returns the proposals for the cells as they are.
@@ -147,6 +155,8 @@ std::vector<Remedies> proposals_for(const Problem& problem);
 // Also returns the settings that only narrow a loss, and the switches of the hardened broker.
 std::vector<Remedies> all_proposals_for(const Problem& problem);
 std::vector<Remedies> alternatives_for(const Problem& problem);
+// If a change upgrades the cluster, this adds the settings against the new release's known losses.
+Remedies with_remedies_of_release(Remedies change, const Drill& drill);
 // Adds the settings that prevent other harm than a loss.
 Propose with_preventions(Propose propose);
 Propose without_hosts(Propose propose);
@@ -161,6 +171,7 @@ Remedies merged(Remedies change, const Remedies& more);
 
 // Returns a text such as "flushDiskType=SYNC_FLUSH, inSyncReplicas=2 and 2 slaves per master".
 std::string text_of(const Remedies& change);
+std::vector<reports::TestedFix::Part> fix_parts_of(const Remedies& change);
 // Returns the observation with that name, or null.
 const Observation* named(const Observations& all, const std::string& name);
 

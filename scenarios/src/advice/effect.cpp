@@ -207,7 +207,7 @@ std::vector<reports::OutageChange> outage_changes(const Observations& before,
 reports::FaultCases worsened(const Observations& before, const Observations& after) {
   // Many entries show the same cause by chance, so one that the cluster has already is not new.
   const auto is_new = [&before](const auto& each) {
-    return is_flaw(each.first) && each.first != reports::HarmCause::no_writes &&
+    return is_flaw(each.first) && each.first != reports::Cause::no_writes &&
            std::ranges::none_of(before, [&each](const Observation& seen) {
              return seen.needs == 1 && seen.harm.causes.contains(each.first);
            });

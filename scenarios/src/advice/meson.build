@@ -12,6 +12,7 @@ command_sources += files(
   'manifest_steps.cpp',
   'offers.cpp',
   'proposals.cpp',
+  'relief.cpp',
   'steps.cpp',
   'strongest.cpp',
   'trial_change.cpp',

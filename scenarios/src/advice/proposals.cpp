@@ -6,6 +6,7 @@
 
 #include "engine/config/release_keys.hpp"
 #include "scenarios/src/advice/adviser.hpp"
+#include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/spec/cluster_rules.hpp"
 
@@ -84,7 +85,7 @@ std::vector<Remedies> against_cause(Cause cause, const Drill& drill, const Cell&
   const StoreConfiguration& store = master_of(drill, cell).store;
   switch (cause) {
     case Cause::disk_full: return against_full_disk(store.retention);
-    case Cause::forced_deletion:
+    case Cause::deleted_unread:
     case Cause::stranded_slave: return {keeping_files()};
     case Cause::expiry: {
       const std::int64_t hours = store.retention.file_reserved_time.count_ms() / 3'600'000;
@@ -116,7 +117,6 @@ std::vector<Remedies> against_cause(Cause cause, const Drill& drill, const Cell&
 
 // Returns the changes to the store and the clients, which suit every mode.
 std::vector<Remedies> against_loss(const Problem& problem) {
-  using reports::LossKind;
   std::vector<Remedies> all;
   const bool has_pool =
       problem.any_master([](const auto& it) { return it.store.has_transient_pool(); });
@@ -125,9 +125,9 @@ std::vector<Remedies> against_loss(const Problem& problem) {
                                return it.store.flush_disk_type != FlushDiskType::sync_flush;
                              });
   const Remedy no_pool = setting("transientStorePoolEnable", "false");
-  if (has_pool && problem.has(LossKind::in_pool)) all.push_back({no_pool});
+  if (has_pool && problem.has(Cause::in_pool)) all.push_back({no_pool});
   // A broker that has lost its page cache may lack a message, or have a damaged log.
-  if (flushes_later && (problem.has(LossKind::unflushed) || problem.has(LossKind::log_damaged))) {
+  if (flushes_later && (problem.has(Cause::unflushed) || problem.has(Cause::log_damaged))) {
     all.push_back(
         {setting("flushDiskType", "SYNC_FLUSH", "More sends time out while the disk is slow.")});
     // With the pool, every synchronous send would wait for the next commit.
@@ -158,7 +158,7 @@ std::vector<Remedies> against_loss(const Problem& problem) {
 // Recovery starts 3 s before the checkpoint (StoreCheckpoint), which covers a flush each second.
 Remedies against_unflushed_queues(const Problem& problem) {
   Remedies change;
-  if (!problem.has(reports::LossKind::not_in_queue)) return change;
+  if (!problem.has(reports::Cause::not_in_queue)) return change;
   if (problem.any_master(
           [](const auto& it) { return it.store.flush_consume_queue_least_pages > 0; }))
     change.push_back(
@@ -173,9 +173,14 @@ Remedies against_unflushed_queues(const Problem& problem) {
 // Removes the proposals with a key that the user's release does not have.
 std::vector<Remedies> possible_in_release(std::vector<Remedies> all, const Problem& problem) {
   const RocketMqRelease release = behaviour_in(problem.drill).release();
-  const auto is_missing = [release](const Remedy& remedy) {
-    if (remedy.key == "attempt_timeout")
-      return has_rule(release, ReleaseRule::client_lacks_attempt_timeout);
+  const auto is_missing = [release, &problem](const Remedy& remedy) {
+    if (remedy.key == "attempt_timeout") {
+      // A client without a version is of the brokers' release.
+      return std::ranges::any_of(problem.drill.producers, [release](const ProducerSpec& producer) {
+        return has_rule(release_named(producer.client).value_or(release),
+                        ReleaseRule::client_lacks_attempt_timeout);
+      });
+    }
     return remedy.of == Remedy::Of::broker_conf && !has_key(release, remedy.key);
   };
   std::erase_if(all, [&](const Remedies& each) { return std::ranges::any_of(each, is_missing); });
@@ -205,9 +210,9 @@ std::vector<Remedies> proposals_for(const Problem& problem) {
 std::vector<Remedies> all_proposals_for(const Problem& problem) {
   if (problem.losses.empty()) return proposals_for(problem);
   Problem any = problem;
-  for (int i = 0; i < static_cast<int>(reports::LossKind::count_); ++i)
-    any.losses.insert(static_cast<reports::LossKind>(i));
-  any.losses.erase(reports::LossKind::store_erased);
+  for (int i = 0; i <= static_cast<int>(Cause::not_in_queue); ++i)
+    any.losses.insert(static_cast<reports::Cause>(i));
+  any.losses.erase(reports::Cause::store_erased);
   std::vector<Remedies> all = proposals_for(any);
   const BrokerConfiguration& master = master_of(problem.drill, problem.cell);
   const StoreConfiguration& store = master.store;
@@ -224,6 +229,22 @@ std::vector<Remedies> all_proposals_for(const Problem& problem) {
     all.push_back({{Remedy::Of::behaviour, std::string(name_of(which)), "hardened"}});
   }
   return possible_in_release(std::move(all), problem);
+}
+
+Remedies with_remedies_of_release(Remedies change, const Drill& drill) {
+  const auto upgrade = std::ranges::find(change, Remedy::Of::release, &Remedy::of);
+  const std::optional<RocketMqRelease> later =
+      upgrade == change.end() ? std::nullopt : release_named(upgrade->value);
+  if (!later) return change;
+  const Behaviour own = behaviour_in(drill);
+  for (const DefectRow& row : defect_table()) {
+    const auto& [key, value] = row.setting;
+    // A key that is new has its default, which is what exposes the cluster.
+    if (row.is_serious() && !key.empty() && row.is_in(Behaviour(*later)) && !row.is_in(own) &&
+        !has_key(own.release(), key))
+      change.push_back(setting(key, value));
+  }
+  return change;
 }
 
 Propose with_preventions(Propose propose) {
@@ -258,7 +279,9 @@ std::vector<Remedies> alternatives_for(const Problem& problem) {
   std::vector<Remedies> all;
   for (const HaMode* const mode : ha_modes())
     std::ranges::move(mode->cluster_rules().alternatives(problem), std::back_inserter(all));
-  return possible_in_release(std::move(all), problem);
+  all = possible_in_release(std::move(all), problem);
+  for (Remedies& each : all) each = with_remedies_of_release(std::move(each), problem.drill);
+  return all;
 }
 
 }  // namespace drydock::scenarios

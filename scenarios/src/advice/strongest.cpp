@@ -8,7 +8,7 @@
 namespace drydock::scenarios {
 namespace {
 
-using reports::HarmCause;
+using reports::Cause;
 
 bool is_flawed(const Observation& seen) {
   return seen.needs == 1 &&
@@ -31,8 +31,9 @@ Entries entries_to_probe(const Observations& all) {
   return entries;
 }
 
-Remedies upgrade_to(RocketMqRelease release) {
-  return {{Remedy::Of::release, "", std::string(version_of(release))}};
+Remedies upgrade_to(RocketMqRelease release, const Observations& present) {
+  return with_remedies_of_release({{Remedy::Of::release, "", std::string(version_of(release))}},
+                                  present.front().experiment->drill);
 }
 
 // Returns the last release of the cluster's own line and the newest one, if they are later.
@@ -46,9 +47,9 @@ std::set<RocketMqRelease> later_releases(const Observations& all) {
 }
 
 // Returns the id of the known defect behind a cause, or "" if this cluster has none.
-std::string defect_behind(HarmCause cause, const Observations& all) {
-  using enum HarmCause;
-  static const std::map<HarmCause, std::string> kDefects = {
+std::string defect_behind(Cause cause, const Observations& all) {
+  using enum Cause;
+  static const std::map<Cause, std::string> kDefects = {
       {failed_write, "failed-flush"},          {slave_memory, "slave-memory"},
       {diverged_slave, "slave-ahead"},         {empty_slave, "empty-slave"},
       {state_files, "zeroed-state-files"},     {unwritten_records, "unwritten-records"},
@@ -72,13 +73,13 @@ reports::FaultCases flaws_in(const reports::Outlook& outlook) {
 // outage; those that an operator can avoid or repair; those of a later loss; hosts.
 Adviser::Score Adviser::strength_of(const Observations& all) {
   Score score = {0, 0, 0, 0, hosts_of(all)};
-  std::map<HarmCause, std::size_t> levels;
+  std::map<Cause, std::size_t> levels;
   for (const Observation& seen : all | std::views::filter(is_flawed)) {
     if (seen.basic) score[0] += (seen.is_safe() ? 0 : 1) + (seen.harm.stays_down ? 1 : 0);
     if (seen.harm.causes.empty() || (!seen.is_safe() && !seen.loses())) ++score[1];
     for (const auto& [cause, sighting] : seen.harm.causes) {
       if (!is_flaw(cause)) continue;
-      const bool is_grave = loses_messages(cause) || cause == HarmCause::no_writes;
+      const bool is_grave = loses_messages(cause) || cause == Cause::no_writes;
       std::size_t level = is_grave && !seen.avoidable ? 1 : 2;
       if (sighting.onset != reports::Onset::now) level = 3;
       std::size_t& worst = levels.try_emplace(cause, level).first->second;
@@ -106,7 +107,7 @@ std::vector<Remedies> Adviser::stronger_forms(Remedies change, const Propose& pr
   std::vector<Remedies> forms = {improved(std::move(change))};
   for (const RocketMqRelease release : releases) {
     if (std::ranges::none_of(probe(forms.back()), is_flawed)) break;
-    Remedies next = improved(merged(forms.back(), upgrade_to(release)));
+    Remedies next = improved(merged(forms.back(), upgrade_to(release, before_)));
     if (score_of(probe(next), Goal::strength) < score_of(probe(forms.back()), Goal::strength))
       forms.push_back(std::move(next));
   }
@@ -117,7 +118,7 @@ std::vector<Remedies> Adviser::stronger_forms(Remedies change, const Propose& pr
 std::vector<Remedies> Adviser::moves_from(const std::vector<Remedies>& bases,
                                           const Propose& alternatives) {
   std::vector<Remedies> moves;
-  for (const Remedies& upgrade : {Remedies(), upgrade_to(kNewestRelease)}) {
+  for (const Remedies& upgrade : {Remedies(), upgrade_to(kNewestRelease, before_)}) {
     for (const Remedies& step :
          proposed(under(upgrade, SeedChoice::fresh, {before_.front().entry}), alternatives)) {
       const auto has_it = [&step](const Remedies& each) {
@@ -189,7 +190,7 @@ Remedies Adviser::add_strongest(std::vector<Remedies> bases, const Propose& prop
   found.clusters_tried = std::ssize(tried);
   found.obstacles = flaws_in(best.empty() ? advice.now : advice.fixes.at(index).outlook);
   found.is_flawless = is_flawless(best) && found.obstacles.empty();
-  std::map<HarmCause, int> clusters;
+  std::map<Cause, int> clusters;
   for (const reports::FaultCase& flaw : tried | std::views::values | std::views::join)
     ++clusters[flaw.cause];
   std::ranges::stable_sort(found.obstacles, std::greater<>(),

@@ -19,6 +19,7 @@ namespace drydock::scenarios {
 struct PhaseTimes {
   std::int64_t warm_ns = 0;
   std::int64_t inject_ns = 0;
+  std::int64_t hold_ns = 0;
   std::int64_t heal_ns = 0;
   std::int64_t settle_ns = 0;  // The end of the load.
   std::int64_t judge_ns = 0;

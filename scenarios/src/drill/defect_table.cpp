@@ -57,6 +57,11 @@ DefectRow read_defect(const std::string& id, const DefectJson& json) {
                                            ? ""
                                            : fmt::format(" (since {})", json.value("since", "")));
   if (!row.fixed.empty()) row.text += fmt::format(" {} fixes this.", row.fixed);
+  const std::string remedy = json.value("remedy", "");
+  if (const std::size_t at = remedy.find('=');
+      remedy.starts_with("Set ") && at != std::string::npos)
+    row.setting = {remedy.substr(4, at - 4),
+                   remedy.substr(at + 1, remedy.find_first_of(",.", at) - at - 1)};
   if (json.contains("remedy")) row.text += " " + json.value("remedy", "");
   return row;
 }

@@ -26,6 +26,7 @@ struct DefectRow : reports::KnownDefect {
   std::vector<std::string> when;
   std::optional<BehaviourSwitch> removed_by;
   std::vector<DefectSign> signs = {};
+  std::pair<std::string, std::string> setting = {};  // A key and its value, if that is the remedy.
 
   // Returns true if the release has the defect, and no hardened switch removes it.
   bool is_in(const Behaviour& behaviour) const;

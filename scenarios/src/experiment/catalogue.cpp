@@ -105,12 +105,12 @@ void add_expectations(const Json& entry, const std::string& cell,
 }
 
 // The sentence of one gap can stand in several variables. The first of them tells what it allows.
-constexpr auto kGapCauses = std::to_array<std::pair<const char*, reports::HarmCause>>(
-    {{"temporary-store", reports::HarmCause::store_erased},
-     {"election-gap", reports::HarmCause::not_replicated},
-     {"power-gap", reports::HarmCause::unflushed},
-     {"blackout-gap", reports::HarmCause::unflushed},
-     {"kill-gap", reports::HarmCause::in_pool}});
+constexpr auto kGapCauses = std::to_array<std::pair<const char*, reports::Cause>>(
+    {{"temporary-store", reports::Cause::store_erased},
+     {"election-gap", reports::Cause::not_replicated},
+     {"power-gap", reports::Cause::unflushed},
+     {"blackout-gap", reports::Cause::unflushed},
+     {"kill-gap", reports::Cause::in_pool}});
 
 Json row_of(const std::string& name, Json entry) {
   for (const char* key : {"plan", "set", "if"}) entry.erase(key);
@@ -127,11 +127,11 @@ Json row_of(const std::string& name, Json entry) {
   return entry;
 }
 
-reports::HarmCause cause_of_gap(const std::string& gap, const Json& texts) {
+reports::Cause cause_of_gap(const std::string& gap, const Json& texts) {
   for (std::size_t i = 0; i < std::min(texts.size(), kGapCauses.size()); ++i) {
     if (texts[i] == gap) return kGapCauses[i].second;
   }
-  return reports::HarmCause::not_replicated;
+  return reports::Cause::not_replicated;
 }
 
 // Returns a few names: the one that needs the fewest edits, and those with most words in common.

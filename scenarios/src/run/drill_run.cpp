@@ -277,7 +277,10 @@ void DrillRun::enter(Phase phase) {
         throw InputError(cluster_.drill.source.at("/faults") + ": " + *refused);
       }
       return;
-    case Phase::hold: disks_.begin_hold(); return;
+    case Phase::hold:
+      times_.hold_ns = now;
+      disks_.begin_hold();
+      return;
     case Phase::heal:
       times_.heal_ns = now;
       healing_.emplace(cluster_, times_);

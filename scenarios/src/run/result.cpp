@@ -535,6 +535,7 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   run.statuses = cluster.recorder.statuses();
   run.health = health_of(cluster, times.settle_ns);
   run.health.waits_for_slave = sends(cluster) == reports::Sends::wait_for_slave;
+  run.health.phases = {times.inject_ns, times.hold_ns, times.heal_ns, times.settle_ns};
   run.scope = {parts_lacking(cluster.drill, cluster.cell), differences.compared,
                differences.empty_slaves};
   for (std::size_t broker = 0; broker < cluster.cell.brokers.size(); ++broker)

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "reports/diagnosis/causes.hpp"
 #include "reports/loss/kinds.hpp"
 #include "scenarios/src/drill/cells.hpp"
 
@@ -54,10 +53,10 @@ struct Problem {
   std::optional<reports::Cause> cause = std::nullopt;  // The cause of another symptom.
   bool deletes_unread = false;  // A nearly full disk made a broker delete unread messages.
 
-  bool has(reports::LossKind kind) const { return losses.contains(kind); }
+  bool has(reports::Cause kind) const { return losses.contains(kind); }
   // Returns true if another copy on another broker would have saved a lost message.
   bool lacks_copy() const {
-    return has(reports::LossKind::not_replicated) || has(reports::LossKind::store_destroyed);
+    return has(reports::Cause::not_replicated) || has(reports::Cause::store_destroyed);
   }
   // Returns true if the configuration of any group's master satisfies `test`.
   bool any_master(const auto& test) const {

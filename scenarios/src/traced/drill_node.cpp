@@ -63,6 +63,7 @@ void DrillNode::write_log(std::string_view line) {
   const std::int64_t us = kernel_.now() / 1000;
   std::string text = fmt::format("{:4}.{:06} {} {}", us / 1'000'000, us % 1'000'000, name_, line);
   if (nodes_.log_.is_open()) nodes_.log_ << text << '\n' << std::flush;
+  if (nodes_.on_log_line) nodes_.on_log_line(kernel_.now(), text);
   if (nodes_.log_copy_ != nullptr) nodes_.log_copy_->push_back(std::move(text));
 }
 

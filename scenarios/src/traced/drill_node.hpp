@@ -29,6 +29,8 @@ class DrillNodes : public OtherServers {
   std::string first_different_call(OtherServers& other) override;
 
   std::string internal_error;
+  // If it is set, it gets each line of the output, with its time.
+  std::function<void(std::int64_t, const std::string&)> on_log_line;
 
  private:
   friend class DrillNode;

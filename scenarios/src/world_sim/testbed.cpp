@@ -116,7 +116,7 @@ Outcome outcome_of(const reports::RunResult& result, std::vector<std::string> fe
                   .p99_ns = result.baseline.latency_p99_ns,
                   .features = std::move(features),
                   .excused = result.loss.excused};
-  for (const reports::LossKind kind : loss_kinds_of(result))
+  for (const reports::Cause kind : loss_kinds_of(result))
     outcome.loss_kinds.emplace_back(name_of(kind));
   for (const auto& [cause, seen] : harm_causes_of(result))
     outcome.causes.emplace_back(definition_of(cause).name);

@@ -11,6 +11,7 @@
 #include "scenarios/src/rocketmq/consumed_queues.hpp"
 #include "scenarios/src/traced/archive_cache.hpp"
 #include "scenarios/src/world_sim_rocketmq/class_archive.hpp"
+#include "scenarios/src/world_sim_rocketmq/log_witness.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_run.hpp"
 
@@ -22,6 +23,7 @@ class JarServers final : public DrillNodes {
   JarServers(ServerGroup group, std::uint64_t seed)
       : DrillNodes(group.cell.id, seed), run_{*this, std::move(group)} {
     run_.group.checks_access = has_access_control(run_.group.experiment, run_.group.cell);
+    on_log_line = std::bind_front(&LogWitness::take, &witness_);
     const RocketMqInstall& install = run_.group.install;
     const auto grpc =
         std::ranges::find_if(install.others, [](const auto& each) { return is_grpc(each.first); });
@@ -50,6 +52,7 @@ class JarServers final : public DrillNodes {
   void amend(reports::RunResult& run) override {
     check();
     remove_unobserved(run_.group.experiment, run_.group.cell, Watched::by_tracer, run);
+    witness_.amend(run);
     run.platform = platform_with(run_.group.install);
     for (const auto& [name, other] : run_.group.install.others) {
       for (const auto& [part, value] : platform_with(*other)) {
@@ -78,6 +81,7 @@ class JarServers final : public DrillNodes {
   }
 
   std::deque<CachedArchive> archives_;
+  LogWitness witness_;
   TracedRun run_;
 };
 

@@ -156,6 +156,10 @@ class ControllerCluster final : public ClusterRules {
       all.push_back({setting("haHousekeepingInterval", "10000",
                              "A slave that pauses for that long leaves the SyncStateSet.")});
     }
+    if (problem.cause == reports::Cause::no_electable_replica) {
+      all.push_back({{Remedy::Of::controllers, "enableElectUncleanMaster", "true",
+                      "The new master can then lack acknowledged messages."}});
+    }
     if (problem.stays_down) {
       all.push_back(
           problem.with_slaves({}, std::max(ha.controlled.members_min, ha.copies_awaited())));

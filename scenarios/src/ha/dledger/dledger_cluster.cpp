@@ -113,7 +113,7 @@ class DLedgerCluster final : public ClusterRules {
   std::vector<Remedies> remedies(const Problem& problem) const override {
     std::vector<Remedies> all;
     if (problem.lacks_copy() || problem.stays_down) all.push_back(problem.with_slaves({}, 2));
-    if (problem.has(reports::LossKind::not_in_queue))
+    if (problem.has(reports::Cause::not_in_queue))
       all.push_back({setting("recheckReputOffsetFromCq", "true",
                              "Nearly empty queues can still lose messages.")});
     return all;

@@ -70,7 +70,7 @@ class K8sCluster final : public ClusterRules {
     const std::string volume =
         ScenarioText(problem.drill.canonical)
             .at("/topology/brokers/" + problem.drill.brokers.front().name + "/pod/volume");
-    if (problem.has(reports::LossKind::store_erased) ||
+    if (problem.has(reports::Cause::store_erased) ||
         (problem.lacks_copy() && (volume == "pod" || volume == "container")))
       return {{{Remedy::Of::pod_volume, "", "movable"}}};
     if (problem.cause != reports::Cause::volume_wait) return {};

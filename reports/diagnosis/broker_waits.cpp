@@ -1,0 +1,41 @@
+#include "reports/diagnosis/broker_waits.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "reports/diagnosis/blame.hpp"
+#include "reports/record/numbers.hpp"
+#include "reports/waits/waits.hpp"
+
+namespace drydock::reports {
+
+bool can_delay_sends(const WaitFact& wait, const RunResult& run) {
+  // Linux keeps 15 bytes of a thread's name.
+  constexpr auto kBackground =
+      std::to_array<std::string_view>({"Flush", "StoreScheduled", "Reput", "BrokerControl",
+                                       "PullMessage", "QueryMessage", "Timer", "TransactionFlus"});
+  const auto broker = std::ranges::find(run.replicas, wait.process, &ReplicaFacts::broker);
+  const auto is_worker = [&wait](std::string_view name) { return wait.worker.starts_with(name); };
+  return broker != run.replicas.end() && std::ranges::none_of(kBackground, is_worker) &&
+         (run.health.waits_for_slave || !is_slave_at(*broker, run, wait.longest_began_ns));
+}
+
+std::string longest_broker_wait(const RunResult& run, const WaitLimits& limits) {
+  const WaitFact* longest = nullptr;
+  for (const WaitFact& wait : run.waits) {
+    // Only the time of the longest wait is known, so a later one counts if the others are long too.
+    const bool is_in_time =
+        wait.longest_began_ns <= limits.until_ns || wait.total_ns >= 2 * wait.longest_ns;
+    if (wait.longest_ns < limits.longest_ns || wait.total_ns < limits.total_ns || !is_in_time ||
+        !can_delay_sends(wait, run))
+      continue;
+    if (longest == nullptr || wait.longest_ns > longest->longest_ns) longest = &wait;
+  }
+  if (longest == nullptr) return "";
+  return fmt::format("{} waited up to {} for {}", longest->process,
+                     duration_text(longest->longest_ns), describe(longest->place));
+}
+
+}  // namespace drydock::reports

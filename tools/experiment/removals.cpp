@@ -1,0 +1,146 @@
+#include "tools/experiment/removals.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+#include <ranges>
+
+#include "reports/diagnosis/blame.hpp"
+#include "reports/verdict/cell_failure.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using reports::Blame;
+using reports::FaultIndices;
+using reports::RunResult;
+
+FaultIndices faults_of(const RunResult& run) {
+  return suspects_until(run, std::numeric_limits<std::int64_t>::max(), reports::Suspects::all);
+}
+
+FaultIndices without(FaultIndices faults, const FaultIndices& removed) {
+  std::erase_if(faults, [&removed](std::size_t i) { return std::ranges::contains(removed, i); });
+  return faults;
+}
+
+bool is_down(const RunResult& run) {
+  return !run.loss.read || (run.fault_took_effect() && writes_stayed_down(run));
+}
+
+// What becomes of a symptom in a run with fewer faults.
+enum class Effect : std::uint8_t {
+  stays,  // Nine tenths of it, or more.
+  shrinks,
+  goes,     // A tenth of it stays, or less.
+  hidden,   // The cluster stays down, which hides most symptoms.
+  unknown,  // The run was not made, or does not measure the symptom.
+};
+
+}  // namespace
+
+scenarios::Trial with_only(const FaultIndices& kept, scenarios::Trial trial,
+                           const RunResult& whole) {
+  const reports::PhaseStarts& phases = whole.health.phases;
+  std::vector<faults::Fault> rest;
+  for (const std::size_t i : kept) {
+    faults::Fault& fault = rest.emplace_back(trial.plan.faults.at(i));
+    auto* const after = std::get_if<faults::AfterFault>(&fault.when);
+    if (after == nullptr) continue;
+    if (const auto earlier = std::ranges::find(kept, after->index); earlier != kept.end()) {
+      after->index = earlier - kept.begin();
+    } else {
+      fault.when = faults::AtTime{Duration::ns(whole.faults.at(i).began_ns - phases.inject_ns)};
+    }
+  }
+  trial.plan.faults = std::move(rest);
+  trial.scenario.set("/phases/inject", fmt::format("{} ns", phases.hold_ns - phases.inject_ns));
+  trial.scenario.set("/phases/hold", fmt::format("{} ns", phases.heal_ns - phases.hold_ns));
+  return trial;
+}
+
+// One call of Removals::blame.
+struct Removals::Search {
+  Removals& removals;
+  const Measure& measure;
+  bool doubts_last_fault;
+  int& budget;
+  std::int64_t amount = measure.amount_in(removals.whole_);
+  bool is_proved = true;
+  bool only_adds = false;
+
+  Effect effect_of(const FaultIndices& kept) const {
+    if (kept.empty() && (measure.needs_a_fault || !doubts_last_fault)) return Effect::goes;
+    const RunResult* const run = removals.run_with(kept, budget);
+    if (run == nullptr) return Effect::unknown;
+    if (is_down(*run) && !is_down(removals.whole_)) return Effect::hidden;
+    // An operator's steps alone have no measured outage, even if their sends fail as before.
+    if (measure.needs_a_fault && !run->fault_took_effect() && run->health.sends_failed() > 0)
+      return Effect::unknown;
+    const std::int64_t left = measure.amount_in(*run);
+    if (left >= amount - amount / 10) return Effect::stays;
+    return left > amount / 10 ? Effect::shrinks : Effect::goes;
+  }
+
+  // Removes one fault after another from `kept`, for as long as the symptom stays. Returns those
+  // of the rest without which it is smaller.
+  FaultIndices reduce(FaultIndices& kept) {
+    FaultIndices blamed;
+    for (const std::size_t fault : FaultIndices(kept.rbegin(), kept.rend())) {
+      const FaultIndices fewer = without(kept, {fault});
+      const Effect effect = effect_of(fewer);
+      if (effect == Effect::stays) kept = fewer;
+      // A step without which the cluster stays down has only repaired it.
+      if (effect == Effect::stays || effect == Effect::hidden) continue;
+      blamed.insert(blamed.begin(), fault);
+      is_proved = is_proved && effect != Effect::unknown;
+      only_adds = only_adds || effect == Effect::shrinks;
+    }
+    return blamed;
+  }
+};
+
+Removals::Removals(scenarios::Trial trial, RunResult whole, Run run)
+    : trial_(std::move(trial)), whole_(std::move(whole)), run_(std::move(run)) {}
+
+const RunResult* Removals::run_with(const FaultIndices& kept, int& budget) {
+  if (kept == faults_of(whole_)) return &whole_;
+  auto known = runs_.find(kept);
+  if (known == runs_.end()) {
+    if (budget <= 0) return nullptr;
+    --budget;
+    known = runs_.emplace(kept, run_(with_only(kept, trial_, whole_))).first;
+  }
+  const std::optional<RunResult>& run = known->second;
+  return run && run->has_figures() ? &*run : nullptr;
+}
+
+Blame Removals::blame(const Measure& measure, bool doubts_last_fault, int& budget) {
+  Search search{*this, measure, doubts_last_fault, budget};
+  FaultIndices rest = faults_of(whole_);
+  smallest_ = &whole_;
+  if (rest.size() == 1 && (measure.needs_a_fault || !doubts_last_fault)) return {{rest}};
+  Blame blame;
+  // The faults that are not blamed yet can have the same effect, so they are tried too.
+  for (Effect effect = Effect::stays; effect == Effect::stays;) {
+    FaultIndices kept = rest;
+    const FaultIndices blamed = search.reduce(kept);
+    if (blamed.empty() && !kept.empty()) return {{faults_of(whole_)}};
+    if (blamed.empty() || blame.sets.empty()) smallest_ = run_with(kept, budget);
+    if (blamed.empty()) return {.proof = Blame::Proof::needed};
+    blame.sets.insert(blame.sets.begin(), blamed);
+    rest = without(rest, blamed);
+    search.doubts_last_fault = search.doubts_last_fault || blame.sets.size() > 1;
+    effect = search.effect_of(rest);
+    if (effect == Effect::unknown || !search.is_proved)
+      return {{effect == Effect::goes || effect == Effect::shrinks ? blame.faults()
+                                                                   : faults_of(whole_)}};
+  }
+  blame.proof = blame.sets.size() > 1 ? Blame::Proof::any_set
+                : search.only_adds    ? Blame::Proof::adds
+                                      : Blame::Proof::needed;
+  return blame;
+}
+
+}  // namespace drydock::cli
