@@ -394,7 +394,7 @@ std::optional<Diagnosis> diagnosis_of(Symptom symptom, const RunResult& run) {
     case Symptom::outage:
     case Symptom::count_: break;
   }
-  if (amount < kOutageNs) return std::nullopt;
+  if (amount < kOutageNs || was_only_slow(run)) return std::nullopt;
   return of_outage(run, amount);
 }
 
@@ -441,6 +441,13 @@ std::int64_t amount_of(Symptom symptom, const RunResult& run) {
 
 bool outlasts_outage(std::int64_t length_ns, const RunResult& run) {
   return length_ns >= kLateNs && length_ns / 2 > amount_of(Symptom::outage, run);
+}
+
+bool was_only_slow(const RunResult& run) {
+  const std::int64_t outage_ns = amount_of(Symptom::outage, run);
+  return outage_ns > 0 && run.health.sends_failed() == 0 && !run.sends.empty() &&
+         outage_ns / 2 <= run.sends.front().longest_ns &&
+         run.health.degradation.slow_ns / 3 >= outage_ns;
 }
 
 std::int64_t time_waited_ns(const RunResult& run) {

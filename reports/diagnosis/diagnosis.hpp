@@ -35,6 +35,9 @@ std::string amount_text(Symptom symptom, std::int64_t amount);
 // Returns true if a harm of that length has lasted much longer than the run's outage.
 bool outlasts_outage(std::int64_t length_ns, const RunResult& run);
 
+// Returns true if the run's outage is only the gap between two of many slow sends.
+bool was_only_slow(const RunResult& run);
+
 // Returns the time from the fault with the longest outage to the end of the load, or 0 if it is
 // not known.
 std::int64_t time_waited_ns(const RunResult& run);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "reports/diagnosis/broker_waits.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/expect/metrics.hpp"
@@ -82,11 +83,23 @@ void add_explanations(const DrillResult& result, Brief& brief) {
   std::ranges::move(seen_notes(result, first), std::back_inserter(brief.notes));
 }
 
+// A wait of a broker's background thread delays no send.
+bool can_explain_outage(const WaitFact& wait, const RunResult& run) {
+  return !std::ranges::contains(run.replicas, wait.process, &ReplicaFacts::broker) ||
+         can_delay_sends(wait, run);
+}
+
 void add_cause_of_outage(const std::vector<const CellResult*>& cells, Brief& brief) {
   const auto longest = std::ranges::max_element(
       cells, {}, [](const CellResult* cell) { return writes_down(summarise(*cell)).median; });
   if (longest == cells.end()) return;
-  std::string text = describe_longest((*longest)->runs);
+  if (!(*longest)->runs.empty() && std::ranges::all_of((*longest)->runs, was_only_slow)) {
+    brief.notes.push_back(
+        {"Outage", cell_prefix(**longest) +
+                       "no send failed. The time in the table is the gap between two slow sends."});
+    return;
+  }
+  std::string text = describe_longest((*longest)->runs, can_explain_outage);
   const std::string stage = longest_stage_in_words(**longest);
   // The stages describe the topic. They explain nothing if other groups kept it writable.
   const bool stayed_writable = !summarise_groups(**longest).empty() &&

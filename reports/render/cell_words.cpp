@@ -51,7 +51,8 @@ std::string outage_with_wait_in_words(const CellResult& cell) {
 std::string verdict_in_words(const CellResult& cell) {
   if (cell.verdict == Verdict::pass || cell.verdict == Verdict::inconclusive)
     return std::string(name_of(cell.verdict));
-  const bool is_safe = cell.verdict == Verdict::safety && only_lacks_expected_harm(cell);
+  const bool is_safe = (cell.verdict == Verdict::safety || cell.verdict == Verdict::slo) &&
+                       only_lacks_expected_harm(cell);
   return fmt::format("FAIL ({})", is_safe ? "expected more" : name_of(cell.verdict));
 }
 

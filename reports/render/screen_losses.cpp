@@ -142,8 +142,8 @@ std::string reason_of(const Finding& finding) {
 // Returns one finding for each fault: that of the group with the worst result.
 std::vector<Finding> worst_of_each_fault(const std::vector<Finding>& findings) {
   const auto rank = [](const Finding& each) {
-    return std::tuple(each.loses(), each.harm.lost, !each.harm.has_answer(), each.harm.stays_down,
-                      each.harm.outage_ns);
+    return std::tuple(each.loses(), !each.is_of_neighbour, each.harm.lost, !each.harm.has_answer(),
+                      each.harm.stays_down, each.harm.outage_ns);
   };
   std::vector<Finding> worst;
   for (const Finding& finding : findings) {

@@ -106,17 +106,23 @@ std::int64_t outage_before_faults(const History& history, const std::vector<Faul
 
 std::int64_t without_idle_time(const History& history, std::int64_t began_ns,
                                std::int64_t length_ns) {
-  // The slowest steady producer sends once a second.
+  // The slowest steady producer sends once a second. If no send fails, a far shorter gap is idle.
   constexpr std::int64_t kIdleNs = 2'000'000'000;
-  if (length_ns <= kIdleNs) return length_ns;
+  constexpr std::int64_t kIdleWithoutFailuresNs = 150'000'000;
+  if (length_ns <= kIdleWithoutFailuresNs) return length_ns;
   const std::int64_t end_ns = began_ns + length_ns;
+  std::int64_t idle_ns = kIdleWithoutFailuresNs;
+  for (const SendTimes& send : history.times_since(began_ns)) {
+    if (send.invoked_ns > end_ns) break;
+    if (send.outcome != SendOutcome::acked && send.ended_ns(end_ns) >= began_ns) idle_ns = kIdleNs;
+  }
   std::int64_t busy_until_ns = began_ns;
   bool failing = false;
   for (const SendTimes& send : history.times_since(began_ns)) {
     if (send.invoked_ns > end_ns) break;
     const bool acked = send.outcome == SendOutcome::acked;
     const std::int64_t gap_ns = send.invoked_ns - busy_until_ns;
-    if (gap_ns > kIdleNs && (acked || !failing)) length_ns -= gap_ns;
+    if (gap_ns > idle_ns && (acked || !failing)) length_ns -= gap_ns;
     busy_until_ns = std::max(busy_until_ns, send.ended_ns(end_ns));
     failing = !acked && send.ended_ns(end_ns) >= began_ns;
   }

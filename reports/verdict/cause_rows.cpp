@@ -73,7 +73,8 @@ std::string why_in_words(Cause cause, const StudiedFault& fault, const Harm& har
 }
 
 std::vector<CauseRow> cause_rows_of(const DrillResult& result) {
-  const std::vector<Finding> findings = findings_of(result);
+  std::vector<Finding> findings = findings_of(result);
+  std::erase_if(findings, [](const Finding& each) { return each.is_of_neighbour; });
   FaultCases harms;
   for (const Finding& finding : findings) {
     const StudiedFault& fault = *finding.fault;

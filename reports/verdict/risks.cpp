@@ -54,6 +54,8 @@ std::string cause_of_risk(RiskKind kind, const Finding& finding) {
   std::string why;
   if (kind == RiskKind::loss)
     why = fault.gap.empty() ? fault.defect : gap_and_other_causes(finding);
+  if (kind == RiskKind::loss && finding.is_of_neighbour)
+    why = "Only another group on the same host loses messages.";
   if (kind == RiskKind::loss && why.empty())
     why = fmt::format("If {}: {}.", fault.condition, explain(mechanism_of(finding.cell->runs)));
   if (!finding.harm.stays_down || fault.tier == FaultTier::window || finding.harm.acked == 0)
@@ -91,6 +93,25 @@ Risk risk_of(RiskKind kind, const Finding& finding, const DrillResult& result) {
     risk.fixes.push_back(fix.letter);
   }
   return risk;
+}
+
+bool has_lost_in(const std::string& group, const CellResult& cell) {
+  return std::ranges::any_of(cell.runs, [&group](const RunResult& run) {
+    const auto own = std::ranges::find(run.groups, group, &GroupReport::name);
+    return own != run.groups.end() && (own->lost > 0 || !own->read);
+  });
+}
+
+void mark_losses_of_neighbours(std::vector<Finding>& findings) {
+  for (Finding& finding : findings) {
+    const StudiedFault& fault = *finding.fault;
+    if (fault.group.empty() || finding.harm.lost == 0 || has_lost_in(fault.group, *finding.cell))
+      continue;
+    finding.is_of_neighbour = std::ranges::any_of(findings, [&](const Finding& other) {
+      return other.fault->name == fault.name && other.harm.lost > 0 &&
+             has_lost_in(other.fault->group, *finding.cell);
+    });
+  }
 }
 
 // The adviser repeats some faults with more seeds, and may see a loss that the first runs missed.
@@ -142,6 +163,7 @@ std::vector<Finding> findings_of(const DrillResult& result) {
       findings.push_back({&fault, &cell, harm_of(cell, fault)});
     }
   }
+  mark_losses_of_neighbours(findings);
   return findings;
 }
 
@@ -150,6 +172,7 @@ std::vector<Risk> risks_of(const DrillResult& result) {
   if (!result.study) return risks;
   std::vector<Finding> findings = findings_of(result);
   if (result.advice) add_later_losses(result.advice->now.losses, findings);
+  std::ranges::stable_sort(findings, {}, &Finding::is_of_neighbour);
   for (const Finding& finding : findings) {
     if (const auto kind = worst_kind_of(finding)) risks.push_back(risk_of(*kind, finding, result));
     for (const auto& [cause, seen] : finding.harm.causes) {

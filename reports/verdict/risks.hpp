@@ -14,6 +14,8 @@ struct Finding {
   const StudiedFault* fault = nullptr;
   const CellResult* cell = nullptr;
   Harm harm;
+  // If true, only another group on the same machine has lost messages. Its own cell shows that too.
+  bool is_of_neighbour = false;
 
   // A basic fault has too short a load to show every loss that the settings allow.
   bool loses() const {

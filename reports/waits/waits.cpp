@@ -60,9 +60,13 @@ namespace {
 // By process and place: of the run with most of them.
 using ManyWaits = std::map<std::pair<std::string, std::size_t>, PlaceWaits>;
 
-ManyWaits many_waits(const RunList& runs) {
+ManyWaits many_waits(const RunList& runs, WaitTest counts) {
   ManyWaits all;
-  for (const RunResult& run : runs) {
+  for (const RunResult& whole : runs) {
+    RunResult run;
+    std::ranges::copy_if(whole.waits, std::back_inserter(run.waits), [&](const WaitFact& fact) {
+      return counts == nullptr || counts(fact, whole);
+    });
     std::set<std::string> names;
     for (const WaitFact& fact : run.waits) names.insert(fact.process);
     for (const std::string& name : names) {
@@ -83,12 +87,13 @@ ManyWaits many_waits(const RunList& runs) {
 
 }  // namespace
 
-std::string describe_longest(const RunList& runs) {
+std::string describe_longest(const RunList& runs, WaitTest counts) {
   // By process and worker: a thread that waits may be what another one waits for.
   std::map<std::pair<std::string, std::string>, std::pair<WaitFact, std::string>> all;
   for (const RunResult& run : runs) {
     for (const WaitFact& fact : run.waits) {
-      if (fact.longest_ns < kWorthASentenceNs) continue;
+      if (fact.longest_ns < kWorthASentenceNs || (counts != nullptr && !counts(fact, run)))
+        continue;
       // All that stand still for one that is stuck are told of once.
       const bool stood = fact.place == WaitPlace::safepoint;
       auto& [longest, began] = all[{fact.process, stood ? kOthers : fact.worker}];
@@ -104,7 +109,7 @@ std::string describe_longest(const RunList& runs) {
             duration_text(longest.longest_ns) + ", from " + began + ", for " +
             describe(longest.place);
   }
-  for (const auto& [key, waits] : many_waits(runs)) {
+  for (const auto& [key, waits] : many_waits(runs, counts)) {
     text += (text.empty() ? "" : "; ") + key.first + " waited " + duration_text(waits.total_ns) +
             " in total, up to " + duration_text(waits.longest_ns) + " at a time, for " +
             describe(static_cast<WaitPlace>(key.second));

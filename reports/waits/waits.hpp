@@ -30,7 +30,9 @@ std::string describe(WaitPlace place);
 // waited 5.13 s, from 4.86 s after the fault, for the commit of a journal transaction". And what
 // each process waited for many times, if that came to a second: "w waited 10.9 s in all, up to 112
 // ms at a time, for the dirty-page throttle". Empty if there is neither.
-std::string describe_longest(const RunList& runs);
+// If `counts` is set, only the waits that it accepts are described.
+using WaitTest = bool (*)(const WaitFact& wait, const RunResult& run);
+std::string describe_longest(const RunList& runs, WaitTest counts = nullptr);
 
 // "in 3 runs memory ran out, and the OOM killer ended w 1.20 s after the fault (seed 1)". Empty if
 // it never did.

@@ -202,10 +202,11 @@ void keep_advice(reports::Advice advice, scenarios::Adviser& adviser, const Cell
   const auto loses = [&](const RunResult& other) {
     return most != counts.end() && losses_by_fault(other).contains(most->first) ? 1 : 0;
   };
+  const auto loses_any = [](const RunResult& other) { return other.loss.lost.empty() ? 0 : 1; };
   reports::Trials trials{.cell = reports::text_of(worst.id), .seed = run.seed};
   // The copies of a lost message show whether the only fault has removed them.
   const bool is_traced = most != counts.end() && !most->first.empty();
-  trials.blame = repeats.blame(worst, run, {loses, is_traced}, true);
+  trials.blame = repeats.blame(worst, run, {loses, is_traced, loses_any}, true);
   advice.needed_faults = needed_in_words(run, trials.blame);
   for (const Observation& seen :
        adviser.fix().empty() ? Observations() : adviser.under(adviser.fix())) {

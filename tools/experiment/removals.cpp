@@ -63,7 +63,7 @@ scenarios::Trial with_only(const FaultIndices& kept, scenarios::Trial trial,
 // One call of Removals::blame.
 struct Removals::Search {
   Removals& removals;
-  const Measure& measure;
+  Measure measure;
   bool doubts_last_fault;
   int& budget;
   std::int64_t amount = measure.amount_in(removals.whole_);
@@ -131,6 +131,7 @@ Blame Removals::blame(const Measure& measure, bool doubts_last_fault, int& budge
     if (blamed.empty()) return {.proof = Blame::Proof::needed};
     blame.sets.insert(blame.sets.begin(), blamed);
     rest = without(rest, blamed);
+    if (measure.amount_in_rest) search.measure.amount_in = measure.amount_in_rest;
     search.doubts_last_fault = search.doubts_last_fault || blame.sets.size() > 1;
     effect = search.effect_of(rest);
     if (effect == Effect::unknown || !search.is_proved)

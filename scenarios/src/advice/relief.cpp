@@ -111,6 +111,7 @@ Relief Adviser::against(const reports::Diagnosis& diagnosis, const Propose& prop
   const std::int64_t before = amount_of(symptom, was.result.runs.front());
   Relief best;
   std::vector<std::string> useless;
+  std::vector<std::string> too_costly;
   for (const Remedies& proposal : propose(problem)) {
     const Remedies change = without_present(proposal, problem, trial);
     if (change.empty() || under(change).empty()) continue;
@@ -118,8 +119,11 @@ Relief Adviser::against(const reports::Diagnosis& diagnosis, const Propose& prop
     const std::int64_t after = amount_of(symptom, is.result.runs.front());
     // Every change shifts the timing, so a gain of less than a quarter can be chance.
     if (!is_acceptable(symptom, was, is) || after > before / 4 * 3) {
-      if (is.result.runs.front().has_figures())
-        useless.push_back(effect_in_words(change, symptom, was, is));
+      if (after <= before / 4 * 3 && !is.harm.unread) {
+        too_costly.push_back(effect_in_words(change, symptom, was, is));
+      } else if (is.result.runs.front().has_figures()) {
+        useless.push_back(text_of(change));
+      }
       continue;
     }
     if (best.fix && best.fix->after <= after) continue;
@@ -131,7 +135,11 @@ Relief Adviser::against(const reports::Diagnosis& diagnosis, const Propose& prop
     }
     if (best.fix->is_cure) break;
   }
-  if (!best.fix) best.effect = fmt::format("{}", fmt::join(useless, " "));
+  if (best.fix) return best;
+  if (!useless.empty())
+    too_costly.push_back(
+        fmt::format("No clear gain in the same run: {}.", fmt::join(useless, "; ")));
+  best.effect = fmt::format("{}", fmt::join(too_costly, " "));
   return best;
 }
 

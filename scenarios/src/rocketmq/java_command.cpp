@@ -86,10 +86,15 @@ std::vector<std::string> client_arguments(const RocketMqInstall& install,
                 "_grpc.xml",
             "-Dorg.apache.rocketmq.shaded.io.grpc.netty.shaded.io.netty.transport.noNative=true",
             "drydock.Grpc"};
-  return {"-Xmx512m", "-XX:TieredStopAtLevel=1", "-Drmq.logback.configurationFile=" + logging,
-          // RocketMQ 4.9 reads these two instead.
-          "-Dlogback.configurationFile=" + logging, "-Drocketmq.client.logUseSlf4j=true",
-          "drydock.Remoting"};
+  std::vector<std::string> words = {"-Xmx512m", "-XX:TieredStopAtLevel=1",
+                                    "-Drmq.logback.configurationFile=" + logging,
+                                    // RocketMQ 4.9 reads these two instead.
+                                    "-Dlogback.configurationFile=" + logging,
+                                    "-Drocketmq.client.logUseSlf4j=true", "drydock.Remoting"};
+  // Netty 4.0, which old clients have, does not load without this on a modular JDK.
+  if (install.jdk.major > 8 && install.class_path.contains("netty-all-4.0."))
+    words.insert(words.begin(), "--add-opens=java.base/java.nio=ALL-UNNAMED");
+  return words;
 }
 
 std::vector<std::string> server_arguments(const ProgramSpec& spec, const std::string& home,
