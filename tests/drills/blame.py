@@ -1,0 +1,194 @@
+"""Causes and fixes come from repeated runs, and artefacts are no symptoms. Prints TAP."""
+
+import json
+import sys
+
+from command_test import main
+
+SECOND = 1_000_000_000
+HARMLESS = {"do": "clock.drift", "on": "a", "ppm": 5}
+
+
+def at(seconds, fault):
+    return {**fault, "when": {"at": f"{seconds} s"}}
+
+
+def drill(*faults, brokers=None, producer=None, expect=(), **members):
+    return {
+        "seeds": "1",
+        "timing": {"broker_start": "1 s", "pre_touch": "instant", "host_boot": "1 s"},
+        "topology": {"name_servers": {"ns": {}}, "brokers": brokers or {"a": {}}},
+        "load": {"producers": {"p": {"rate": 10, "in_flight": 64, **(producer or {})}}},
+        "phases": {"prepare": "120 s", "warm": "5 s", "inject": "15 s", "hold": "30 s"},
+        "faults": {"plan": list(faults)},
+        "expectations": list(expect),
+        **members,
+    }
+
+
+class Answer:
+    """The summary and the result of one command."""
+
+    def __init__(self, session, scenario, *options):
+        if scenario is not None:
+            (session.folder / "d.json").write_text(json.dumps(scenario))
+        done = session.run("run", *(["d.json"] if scenario else []), "--out", "out", *options)
+        assert done.returncode in (0, 1, 4), done.stdout + done.stderr
+        self.text = " ".join(done.stdout.split())
+        self.result = json.loads((session.folder / "out/result.json").read_text())
+        self.run = self.result["cells"][0]["runs"][0]
+        self.found = {each["symptom"]: each for each in self.result["findings"]}
+
+    def blame(self, symptom):
+        return self.found[symptom]["faults"], self.found[symptom]["tested"]
+
+    def changes(self, symptom):
+        fix = self.found[symptom]["fix"] or {"changes": []}
+        return [change["key"] for change in fix["changes"]]
+
+
+def removals(session):
+    pause = {"do": "process.pause", "on": "a", "for": "2 s"}
+    for i, plan in enumerate([(at(1, pause), at(5, HARMLESS)), (at(0, HARMLESS), at(1, pause))]):
+        answer = Answer(session, drill(*plan))
+        session.check(f"the fault at place {i} slows sends, and the other is not blamed",
+                      answer.blame("latency") == ([i], True), answer.text)
+    answer = Answer(session, drill(at(1, pause), at(5, HARMLESS)), "--json")
+    session.check("without an experiment, both are listed as untested",
+                  answer.blame("latency") == ([0, 1], False), str(answer.found))
+    answer = Answer(session, drill(at(1, pause), at(8, pause)))
+    session.check("two faults that are each enough are both blamed, with their times",
+                  answer.blame("latency") == ([0, 1], True) and "at 8.00 s" in answer.text, answer.text)
+    hang = {"do": "disk.hang", "on": "a", "for": "8 s"}
+    cut = {"do": "net.partition", "on": "a", "from": "client-host", "for": "6 s"}
+    answer = Answer(session, drill(at(1, hang), at(2, cut)))
+    session.check("a disk is not blamed for the slow sends of a partition",
+                  answer.found["latency"]["cause"] == "fault" and 1 in answer.blame("latency")[0],
+                  str(answer.found))
+
+
+def fixed_times(session):
+    """The load runs until the last fault has begun, so a late one prolongs an endless outage."""
+    full = {"do": "disk.fill", "on": "a", "used": 95}
+    scenario = drill(at(0, full), at(200, HARMLESS), demands="safety", expect=["send.failed = 0"])
+    scenario["phases"] = {"warm": "70 s", "hold": {"until": "writes-resume", "at_most": "210 s"}}
+    answer = Answer(session, scenario)
+    session.check("a harmless fault is not blamed for the length of the run",
+                  answer.blame("failed-sends") == ([0], True), answer.text)
+
+
+def without_faults(session):
+    """The load fills the disk by itself."""
+    scenario = drill(at(1, HARMLESS), expect=["send.failed = 0"], producer={"body": "256 KiB"},
+                     conf={"a": {"mappedFileSizeCommitLog": 4 << 20, "maxHashSlotNum": 100, "maxIndexNum": 400}})
+    scenario["topology"] |= {"hosts": {"h": {"disk": {"size": "128 MiB"}}}, "brokers": {"a": {"host": "h"}}}
+    answer = Answer(session, scenario)
+    session.check("a failing drill finds that its only fault is not needed",
+                  answer.blame("failed-sends") == ([], True), answer.text)
+
+
+def fixes(session):
+    groups = {"a": {}, "b": {}}
+    drain = {"do": "operator.wipe-write-permission", "on": "a", "for": "100 s"}
+    cut = {"do": "net.partition", "on": "a", "for": "90 s"}
+    scenario = drill(at(0, drain), at(5, cut), brokers=groups, producer={"in_flight": 1})
+    answer = Answer(session, scenario | {"phases": {"prepare": "120 s", "warm": "30 s", "hold": "100 s"}})
+    session.check("a drain is not blamed for the failures of a partition",
+                  answer.blame("failed-sends") == ([1], True)
+                  and answer.found["failed-sends"]["cause"] != "no-permission", answer.text)
+    pause = at(0, {"do": "process.pause", "on": "a", "for": "40 s"})
+    for release, client, has_it in (("5.3.3", "", True), ("4.9.7", "", False), ("5.3.3", "5.1.4", False)):
+        producer = {"latency_fault_tolerance": True, **({"client": client} if client else {})}
+        answer = Answer(session, drill(pause, brokers=groups, producer=producer, rocketmq=release))
+        wanted = ["attempt_timeout"] if has_it else []
+        session.check(f"{release} with the client '{client}' is offered {wanted}, and nothing that is set",
+                      answer.changes("failed-sends") == wanted, answer.text)
+    session.check("no advice is printed without a run",
+                  answer.found["failed-sends"]["remedy"] == "" and " Fix " not in answer.text.split("Why")[1],
+                  answer.text)
+
+
+def recorded_facts(session):
+    controllers = {"name_servers": {"ns": {}}, "controllers": {"count": 1}}
+    wipe = {"do": "disk.wipe", "on": "a", "for": "1 s"}
+    alone = drill(at(0, wipe), demands="safety", topology=controllers | {"brokers": {"a": {}}})
+    answer = Answer(session, alone)
+    session.check("an empty broker cannot be elected, and an unclean election is no fix without a cost",
+                  answer.found["outage"]["cause"] == "no-electable-replica" and not answer.changes("outage")
+                  and "enableElectUncleanMaster" in answer.text, answer.text)
+    lag = {"do": "process.kill", "on": "b"}
+    pair = controllers | {"brokers": {"a": {}, "b": {"role": "slave"}}}
+    late = drill(at(0, lag | {"for": "40 s"}), at(35, {"do": "host.destroy", "on": "a"}), demands="safety",
+                 topology=pair)
+    late["phases"]["hold"] = "60 s"
+    answer = Answer(session, late)
+    session.check("nor can a slave that left the SyncStateSet, which takes both faults",
+                  answer.found["outage"]["cause"] == "no-electable-replica"
+                  and answer.blame("outage") == ([0, 1], True), answer.text)
+    verify = {"enabledAppendPropCRC": True, "forceVerifyPropCRC": True}
+    answer = Answer(session, drill(at(0, {"do": "operator.reconfigure", "on": "a", "set": verify, "for": "1 s"})))
+    session.check("a truncation is not explained by a flush",
+                  answer.found["loss"]["cause"] == "log-damaged" and "not yet flushed" not in answer.text,
+                  answer.text)
+    answer = Answer(session, None, "releases/delayed-full-disk", "--seed", "1")
+    session.check("delayed messages that a broker skips are no unwritten records",
+                  answer.found["loss"]["cause"] == "not-released", answer.text)
+
+
+def known_defects(session):
+    empty = {"do": "fs.corrupt", "on": "a", "file": "/store/commitlog/00000000000001048576",
+             "damage": "truncate", "offset": "0 B"}
+    plan = (at(0, {"do": "process.kill", "on": "a", "for": "3 s"}), at(1, empty))
+    for release, defect in (("5.1.1", "empty-last-file"), ("5.3.3", None)):
+        scenario = drill(*plan, rocketmq=release, conf={"a": {"mappedFileSizeCommitLog": 1048576}})
+        found = Answer(session, scenario).result.get("matching_defect", {}).get("id")
+        session.check(f"an empty last file matches {defect} on {release}", found == defect, str(found))
+
+
+def artefacts(session):
+    answer = Answer(session, drill(at(1, HARMLESS), producer={"rate": 1}))
+    down_ns = answer.run["metrics"]["rto"] - answer.run["health"]["idle_ns"]
+    session.check("the time until a slow producer's next send is no outage",
+                  answer.run["metrics"]["rto"] > SECOND / 2 and down_ns < SECOND / 100
+                  and "outage" not in answer.found, answer.text)
+    delay = {"do": "net.delay", "on": "a", "latency": "1 s", "for": "25 s"}
+    answer = Answer(session, drill(at(0, delay), producer={"in_flight": 1}))
+    session.check("nor is the gap between two slow sends",
+                  "outage" not in answer.found and "slowdown" in answer.found, answer.text)
+    answer = Answer(session, drill(at(0, {"do": "process.pause", "on": "a", "for": "2 s"})))
+    session.check("but a pause in which no send fails is one", "outage" in answer.found, answer.text)
+    answer = Answer(session, drill(at(0, {"do": "host.destroy", "on": "a"}), demands="safety"))
+    waited_ns = answer.run["health"]["phases"]["settle_ns"] - answer.run["faults"][0]["began_ns"]
+    session.check("an endless outage says how long the run waited",
+                  f"never resumed (waited {waited_ns / SECOND:.3g}" in answer.text, answer.text)
+    loss = at(0, {"do": "host.power-loss", "on": "a", "for": "1 s"})
+    for fault, expect, label in ((at(0, HARMLESS), "acked_loss > 0", "expected more"),
+                                 (at(0, HARMLESS), "rto = never", "expected more"),
+                                 (loss, "duplicates > 1000", "safety"), (loss, "acked_loss = 0", "safety")):
+        answer = Answer(session, drill(fault, expect=[expect]))
+        session.check(f"{fault['do']} with {expect} shows FAIL ({label})",
+                      f"FAIL ({label})" in answer.text and answer.run["verdict"] != "pass", answer.text)
+
+
+def neighbours(session):
+    """Two groups share a host, and only one of them can lose messages in a power loss."""
+    for safe, exposed in ("ab", "ba"):
+        services = {"ns": {"image": "apache/rocketmq:5.3.3", "command": "sh mqnamesrv", "restart": "always"}}
+        for name in "ab":
+            flush = "SYNC_FLUSH" if name == safe else "ASYNC_FLUSH"
+            port = 10911 if name == "a" else 11911
+            (session.folder / f"{name}.conf").write_text(
+                f"brokerName={name}\nlistenPort={port}\nflushDiskType={flush}\n")
+            services[name] = services["ns"] | {
+                "command": "sh mqbroker -n ns:9876 -c /etc/broker.conf",
+                "volumes": [f"./{name}.conf:/etc/broker.conf", f"./{name}:/home/rocketmq/store"]}
+        (session.folder / "compose.yaml").write_text(json.dumps({"services": services}))
+        answer = Answer(session, None, "--conf", "compose.yaml", "--faults", "power-loss", "--seed", "1")
+        first = answer.result["risks"][0]
+        session.check(f"the loss is attributed to {exposed}",
+                      first["condition"].endswith(" in " + exposed) and f"Master loses power ({exposed})" in answer.text, answer.text)
+
+
+if __name__ == "__main__":
+    sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
+                  neighbours))
