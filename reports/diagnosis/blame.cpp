@@ -46,10 +46,8 @@ FaultIndices suspects_until(const RunResult& run, std::int64_t time_ns, Suspects
   FaultIndices all;
   for (std::size_t i = 0; i < run.faults.size(); ++i) {
     const FaultFact& fault = run.faults[i];
-    const bool hits_producer =
-        fault.breaks && std::ranges::contains(run.sends, fault.target, &SendsReport::producer);
     if (fault.began_ns >= 0 && fault.began_ns <= time_ns &&
-        (suspects == Suspects::all || !hits_producer))
+        (suspects == Suspects::all || !hits_producer(fault, run)))
       all.push_back(i);
   }
   return all;
@@ -73,16 +71,45 @@ std::string faults_text(const FaultIndices& faults, const RunResult& run) {
 std::string blame_text(const Blame& blame, const RunResult& run) {
   const FaultIndices faults = blame.faults();
   if (faults.size() < 2) return faults_text(faults, run);
-  switch (blame.proof) {
-    case Blame::Proof::none: return faults_text(faults, run) + " (not tested separately)";
-    case Blame::Proof::needed: return faults_text(faults, run) + " together";
-    case Blame::Proof::adds: return faults_text(faults, run) + ", each of which adds to it";
-    case Blame::Proof::any_set: break;
-  }
   std::vector<std::string> sets;
   for (const FaultIndices& set : blame.sets)
     sets.push_back(faults_text(set, run) + (set.size() > 1 ? " together" : ""));
-  return fmt::format("{}, each of which is enough", fmt::join(sets, " or "));
+  switch (blame.proof) {
+    case Blame::Proof::none: return faults_text(faults, run) + " (not tested separately)";
+    case Blame::Proof::needed: return sets.front();
+    case Blame::Proof::adds: return faults_text(faults, run) + ", each of which adds to it";
+    case Blame::Proof::any_set:
+      return fmt::format("{}, each of which is enough", fmt::join(sets, ", or "));
+    case Blame::Proof::first_set: break;
+  }
+  return fmt::format("{}. Without that, {} would do such harm in another way", sets.front(),
+                     fmt::join(sets.begin() + 1, sets.end(), ", or "));
+}
+
+FaultIndices faults_during_outage(const RunResult& run) {
+  if (!run.fault_took_effect()) return {};
+  const FaultFact& counted = *run.fault();
+  const bool is_from_fault = run.rto.fault_ns && run.rto.client_ns <= run.rto.fault_ns;
+  const std::int64_t end_ns = is_from_fault ? counted.began_ns + *run.rto.fault_ns
+                                            : std::numeric_limits<std::int64_t>::max();
+  FaultIndices faults = suspects_until(run, end_ns, Suspects::all);
+  std::erase_if(faults, [&](std::size_t i) {
+    const FaultFact& fault = run.faults[i];
+    return !fault.breaks ||
+           (fault.began_ns < counted.began_ns && !is_active(fault, counted.began_ns));
+  });
+  return faults;
+}
+
+bool has_mixed_outage(const RunResult& run) {
+  return any_fault(faults_during_outage(run), run, [&run](const FaultFact& fault) {
+    return fault.kind != run.fault()->kind || fault.began_ns != run.fault()->began_ns;
+  });
+}
+
+bool hits_producer(const FaultFact& fault, const RunResult& run) {
+  return fault.breaks && !fault.target.empty() &&
+         std::ranges::contains(run.sends, fault.target, &SendsReport::producer);
 }
 
 bool hits_storage(const FaultFact& fault) {

@@ -47,6 +47,15 @@ bool hits_master(const FaultFact& fault, const RunResult& run);
 // elect. It returns an empty string if there is none.
 std::string unelected_broker(const RunResult& run);
 
+// Returns the faults that lasted at some time of the run's outage.
+FaultIndices faults_during_outage(const RunResult& run);
+// Returns true if those differ in their kind or their start. The stages of an outage are counted
+// from one fault, so they can then describe one that did not matter.
+bool has_mixed_outage(const RunResult& run);
+
+// Returns true if the fault's target is the process of a producer.
+bool hits_producer(const FaultFact& fault, const RunResult& run);
+
 // Returns true if the fault hits a disk or a file system.
 bool hits_storage(const FaultFact& fault);
 

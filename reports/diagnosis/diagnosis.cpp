@@ -234,7 +234,7 @@ std::optional<RootCause> cause_of_stages(const RunResult& run, std::int64_t outa
         Cause::volume_wait,
         fmt::format("Kubernetes waited {} for the old pod and its volume", duration_text(held_ns))};
   }
-  if (time_in(process_start) < outage_ns / 2) return std::nullopt;
+  if (time_in(process_start) < outage_ns / 2 || has_mixed_outage(run)) return std::nullopt;
   return RootCause{Cause::slow_start,
                    fmt::format("the JVM took {} to start", duration_text(time_in(process_start)))};
 }
@@ -270,12 +270,18 @@ Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
   const std::int64_t until_ns = outage_ns == kEndless || run.rto.client_ns > run.rto.fault_ns
                                     ? kEndless
                                     : run.fault()->began_ns + run.rto.fault_ns.value_or(0);
+  const bool only_producer_stopped =
+      run.health.sends_failed() == 0 &&
+      every_fault(faults_during_outage(run), run,
+                  [&run](const FaultFact& fault) { return hits_producer(fault, run); });
+  const std::string what =
+      outage_ns == kEndless
+          ? endless_outage_text(run)
+          : (only_producer_stopped ? "nothing was sent for " : "writes were down for ") +
+                duration_text(outage_ns);
   Diagnosis diagnosis = explained(
-      Symptom::outage,
-      outage_ns == kEndless ? endless_outage_text(run)
-                            : "writes were down for " + duration_text(outage_ns),
-      root, run.loss.acked > 0 ? suspects_until(run, until_ns, Suspects::all) : FaultIndices(),
-      run);
+      Symptom::outage, what, root,
+      run.loss.acked > 0 ? suspects_until(run, until_ns, Suspects::all) : FaultIndices(), run);
   const bool tainted = std::ranges::any_of(run.faults, [](const FaultFact& fault) {
     return fault.kind == "operator.out-of-service" && fault.began_ns >= 0;
   });

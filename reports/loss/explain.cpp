@@ -471,7 +471,9 @@ std::string explain_without_example(const LossMechanism& m) {
     return "the broker stopped checking " + counted(m.lost, "committed transaction") +
            " before it had delivered them; see transactionCheckMax and fileReservedTime";
   }
-  if (m.several_faults || m.store_erased) return with_stopped(m, explain_several(m));
+  const bool has_second_master = !m.root.empty() && !m.kept_on.empty();
+  if (m.several_faults || m.store_erased || has_second_master)
+    return with_stopped(m, explain_several(m));
   std::string text = with_stopped(m, effect_of(m));
   if (destroys_disk(m) && m.hit_master) return explain_destruction(m, text);
   if (m.lost == 0) return text + explain_no_loss(m);

@@ -20,12 +20,14 @@ using FaultIndices = std::vector<std::size_t>;
 // The faults that a symptom is attributed to.
 struct Blame {
   enum class Proof : std::uint8_t {
-    none,     // The faults only preceded the symptom.
-    needed,   // Without any one of them, the symptom is nearly gone.
-    adds,     // Without any one of them, the symptom is smaller.
-    any_set,  // Each of `sets` has the whole effect by itself.
+    none,       // The faults only preceded the symptom.
+    needed,     // Without any one of them, the symptom is nearly gone.
+    adds,       // Without any one of them, the symptom is smaller.
+    any_set,    // Each of `sets` has the whole effect by itself.
+    first_set,  // The first of `sets` explains the run. Without it, the others harm it in another
+                // way.
   };
-  std::vector<FaultIndices> sets;  // There are several only with `any_set`.
+  std::vector<FaultIndices> sets;  // There are several only with the last two proofs.
   Proof proof = Proof::none;
 
   FaultIndices faults() const {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "reports/diagnosis/blame.hpp"
 #include "reports/diagnosis/broker_waits.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/expect.hpp"
@@ -89,6 +90,19 @@ bool can_explain_outage(const WaitFact& wait, const RunResult& run) {
          can_delay_sends(wait, run);
 }
 
+std::string outage_cause_in_words(const CellResult& cell, const std::string& stage,
+                                  const Brief& brief) {
+  const auto mixed = std::ranges::find_if(cell.runs, has_mixed_outage);
+  if (mixed == cell.runs.end()) return "mostly spent on: " + stage;
+  for (const Explanation& each : brief.explanations) {
+    if (each.cell == &cell && each.symptom == Symptom::outage &&
+        each.blame.proof != Blame::Proof::none && !each.notable)
+      return each.summary;
+  }
+  return fmt::format("it overlapped {}. drydock why tests which of them matter",
+                     faults_text(faults_during_outage(*mixed), *mixed));
+}
+
 void add_cause_of_outage(const std::vector<const CellResult*>& cells, Brief& brief) {
   const auto longest = std::ranges::max_element(
       cells, {}, [](const CellResult* cell) { return writes_down(summarise(*cell)).median; });
@@ -105,7 +119,7 @@ void add_cause_of_outage(const std::vector<const CellResult*>& cells, Brief& bri
   const bool stayed_writable = !summarise_groups(**longest).empty() &&
                                writes_down(summarise(**longest)).median < 1'000'000'000;
   if (!stage.empty() && !stayed_writable)
-    text = fmt::format("mostly spent on: {}{}{}", stage, text.empty() ? "" : "; ", text);
+    text = outage_cause_in_words(**longest, stage, brief) + (text.empty() ? "" : "; ") + text;
   if (!text.empty())
     brief.notes.push_back(
         {"Outage", fmt::format("{}{}.", cell_prefix(**longest), first_clauses(text))});

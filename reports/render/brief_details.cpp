@@ -45,7 +45,9 @@ std::string causes_in_full(const DrillResult& result, const Brief& brief) {
     std::vector<std::string> clauses;
     if (summary.lost == 0) clauses.push_back(explain(mechanism_of(cell->runs)));
     for (const Explanation& each : brief.explanations) {
-      if (each.cell == cell && (!each.symptom || has_remedy_to_show(each)))
+      if (each.cell == cell &&
+          (!each.symptom || has_remedy_to_show(each) ||
+           (each.symptom == Symptom::outage && each.blame.proof != Blame::Proof::none)))
         clauses.push_back(each.text);
     }
     clauses.insert(clauses.end(), {describe_longest(cell->runs), describe_oom_kills(cell->runs),

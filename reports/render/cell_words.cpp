@@ -7,6 +7,7 @@
 #include <map>
 #include <vector>
 
+#include "reports/diagnosis/blame.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/fencing/takeovers.hpp"
 #include "reports/record/advice.hpp"
@@ -88,15 +89,16 @@ std::string longest_stage_in_words(const CellResult& cell) {
     return each.rto.client_ns != 0 ||
            each.rto.longest_stall_ns > std::max(longest->median / 2, kFeltWaitNs);
   });
-  if (stage == DetailedStage::client_retry && !was_felt) return "";
+  const bool is_short =
+      writes_down(summary).median < 1'000'000'000 && run->health.sends_failed() == 0;
+  if (stage == DetailedStage::client_retry && (!was_felt || is_short)) return "";
   // These stages also get the time in which a producer stops and starts.
-  const bool hit_producer =
-      std::ranges::count(run->sends, run->fault()->target, &SendsReport::producer) > 0 &&
-      !run->fault()->target.empty();
+  const bool hit_producer = hits_producer(*run->fault(), *run);
   if (hit_producer &&
       (stage == DetailedStage::route_refresh || stage == DetailedStage::client_retry))
     return "";
   if (stage == DetailedStage::fault_duration) {
+    if (hit_producer) return "the producer's own stop, in which it sent nothing";
     const std::string& kind = run->fault()->kind;
     if (kind == "host.power-loss") return "power off (assumed)";
     if (kind == "operator.restart" || kind == "operator.reconfigure")

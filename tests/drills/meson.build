@@ -80,6 +80,7 @@ foreach script : [
   'aged_stores',
   'all_clear',
   'any_cluster',
+  'blame',
   'broker_conf',
   'broker_groups',
   'calibrate',

@@ -203,6 +203,7 @@ unit_tests = {
       'faults_on_sim.cpp',
       'library_cluster.cpp',
       'reports_brief.cpp',
+      'reports_cause_table.cpp',
       'reports_deferred.cpp',
       'reports_delivery.cpp',
       'reports_evidence.cpp',

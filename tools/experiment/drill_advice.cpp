@@ -160,7 +160,8 @@ std::string needed_in_words(const RunResult& run, const reports::Blame& blame) {
   if (faults.empty()) return "Messages are also lost without any fault.";
   if (blame.proof == any_set)
     return fmt::format("Messages are lost with {}.", blame_text(blame, run));
-  if (std::ssize(faults) == began) return fmt::format("The loss needs {}.", blame_text(blame, run));
+  if (std::ssize(faults) == began || blame.proof == first_set)
+    return fmt::format("The loss needs {}.", blame_text(blame, run));
   return fmt::format("Of the run's {} faults, the loss needs {}: {}.", began, faults.size(),
                      faults_text(faults, run));
 }
@@ -199,14 +200,14 @@ void keep_advice(reports::Advice advice, scenarios::Adviser& adviser, const Cell
   // Fewer faults can lose messages in another way, which does not explain this loss.
   const auto counts = losses_by_fault(run);
   const auto most = std::ranges::max_element(counts, {}, [](auto& each) { return each.second; });
-  const auto loses = [&](const RunResult& other) {
-    return most != counts.end() && losses_by_fault(other).contains(most->first) ? 1 : 0;
+  const auto loses = [](const RunResult& other) { return other.loss.lost.empty() ? 0 : 1; };
+  const auto has_other_cause = [&](const RunResult& other) {
+    return most == counts.end() || !losses_by_fault(other).contains(most->first);
   };
-  const auto loses_any = [](const RunResult& other) { return other.loss.lost.empty() ? 0 : 1; };
   reports::Trials trials{.cell = reports::text_of(worst.id), .seed = run.seed};
   // The copies of a lost message show whether the only fault has removed them.
   const bool is_traced = most != counts.end() && !most->first.empty();
-  trials.blame = repeats.blame(worst, run, {loses, is_traced, loses_any}, true);
+  trials.blame = repeats.blame(worst, run, {loses, is_traced, has_other_cause}, true);
   advice.needed_faults = needed_in_words(run, trials.blame);
   for (const Observation& seen :
        adviser.fix().empty() ? Observations() : adviser.under(adviser.fix())) {
@@ -227,11 +228,24 @@ reports::RootCause proved_cause(const reports::Diagnosis& found, const RunResult
   using enum reports::Cause;
   const std::optional<reports::Diagnosis> alone = diagnosis_of(found.symptom, smallest);
   const reports::RootCause plain{blame.sets.empty() ? unknown : bare_fault, ""};
-  if (!alone || blame.sets.size() > 1) return found.root.cause == retries ? found.root : plain;
+  if (!alone || blame.proof == reports::Blame::Proof::any_set)
+    return found.root.cause == retries ? found.root : plain;
   if (alone->root.cause == found.root.cause && found.root.cause != bare_fault)
     return found.root.cause == unknown && found.root.text.empty() ? plain : found.root;
   const bool is_alike = amount_of(found.symptom, smallest) / 2 <= amount_of(found.symptom, whole);
   return is_alike && !alone->root.text.empty() ? alone->root : plain;
+}
+
+// A fault can prevent a larger harm that has another cause. If the amount stays the same, it is
+// rather the cause of the whole run that is in doubt.
+bool is_other_harm(const reports::Diagnosis& found, std::int64_t amount, const RunResult& fewer) {
+  const std::optional<reports::Diagnosis> other = diagnosis_of(found.symptom, fewer);
+  const auto is_specific = [](reports::Cause cause) {
+    return cause != reports::Cause::bare_fault && cause != reports::Cause::unknown;
+  };
+  return other && is_specific(found.root.cause) && is_specific(other->root.cause) &&
+         other->root.cause != found.root.cause &&
+         amount_of(found.symptom, fewer) - amount > amount / 10;
 }
 
 void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeats, bool all,
@@ -247,7 +261,8 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeat
     const reports::Symptom symptom = diagnosis.symptom;
     reports::Trials trials{.cell = reports::text_of(cell->id), .seed = run->seed};
     const Measure measure{[symptom](const RunResult& other) { return amount_of(symptom, other); },
-                          symptom == outage || symptom == slowdown || symptom == late};
+                          symptom == outage || symptom == slowdown || symptom == late,
+                          std::bind_front(is_other_harm, diagnosis, amount_of(symptom, *run))};
     if (!diagnosis.suspects.empty()) trials.blame = repeats.blame(*cell, *run, measure, is_shown);
     if (trials.blame.proof == reports::Blame::Proof::none) {
       trials.blame = diagnosis.untested_blame();

@@ -46,6 +46,9 @@ scenarios::Trial with_only(const FaultIndices& kept, scenarios::Trial trial,
   std::vector<faults::Fault> rest;
   for (const std::size_t i : kept) {
     faults::Fault& fault = rest.emplace_back(trial.plan.faults.at(i));
+    // The loader refuses a fault that outlasts the phases, and heal ends it in any case.
+    if (fault.lasts && fault.lasts->count_ns() > phases.heal_ns - phases.inject_ns)
+      fault.lasts.reset();
     auto* const after = std::get_if<faults::AfterFault>(&fault.when);
     if (after == nullptr) continue;
     if (const auto earlier = std::ranges::find(kept, after->index); earlier != kept.end()) {
@@ -63,12 +66,17 @@ scenarios::Trial with_only(const FaultIndices& kept, scenarios::Trial trial,
 // One call of Removals::blame.
 struct Removals::Search {
   Removals& removals;
-  Measure measure;
+  const Measure& measure;
   bool doubts_last_fault;
   int& budget;
   std::int64_t amount = measure.amount_in(removals.whole_);
   bool is_proved = true;
   bool only_adds = false;
+  bool needs_same_cause = true;
+
+  bool has_other_cause(const RunResult& run) const {
+    return measure.has_other_cause && measure.has_other_cause(run);
+  }
 
   Effect effect_of(const FaultIndices& kept) const {
     if (kept.empty() && (measure.needs_a_fault || !doubts_last_fault)) return Effect::goes;
@@ -78,6 +86,7 @@ struct Removals::Search {
     // An operator's steps alone have no measured outage, even if their sends fail as before.
     if (measure.needs_a_fault && !run->fault_took_effect() && run->health.sends_failed() > 0)
       return Effect::unknown;
+    if (needs_same_cause && has_other_cause(*run)) return Effect::goes;
     const std::int64_t left = measure.amount_in(*run);
     if (left >= amount - amount / 10) return Effect::stays;
     return left > amount / 10 ? Effect::shrinks : Effect::goes;
@@ -122,6 +131,7 @@ Blame Removals::blame(const Measure& measure, bool doubts_last_fault, int& budge
   smallest_ = &whole_;
   if (rest.size() == 1 && (measure.needs_a_fault || !doubts_last_fault)) return {{rest}};
   Blame blame;
+  bool is_other_way = false;
   // The faults that are not blamed yet can have the same effect, so they are tried too.
   for (Effect effect = Effect::stays; effect == Effect::stays;) {
     FaultIndices kept = rest;
@@ -129,18 +139,22 @@ Blame Removals::blame(const Measure& measure, bool doubts_last_fault, int& budge
     if (blamed.empty() && !kept.empty()) return {{faults_of(whole_)}};
     if (blamed.empty() || blame.sets.empty()) smallest_ = run_with(kept, budget);
     if (blamed.empty()) return {.proof = Blame::Proof::needed};
-    blame.sets.insert(blame.sets.begin(), blamed);
+    blame.sets.push_back(blamed);
+    const RunResult* const alone = blame.sets.size() > 1 ? run_with(kept, budget) : nullptr;
+    is_other_way = is_other_way || (alone != nullptr && search.has_other_cause(*alone));
     rest = without(rest, blamed);
-    if (measure.amount_in_rest) search.measure.amount_in = measure.amount_in_rest;
+    search.needs_same_cause = false;
     search.doubts_last_fault = search.doubts_last_fault || blame.sets.size() > 1;
     effect = search.effect_of(rest);
     if (effect == Effect::unknown || !search.is_proved)
       return {{effect == Effect::goes || effect == Effect::shrinks ? blame.faults()
                                                                    : faults_of(whole_)}};
   }
-  blame.proof = blame.sets.size() > 1 ? Blame::Proof::any_set
-                : search.only_adds    ? Blame::Proof::adds
-                                      : Blame::Proof::needed;
+  if (!is_other_way) std::ranges::sort(blame.sets);
+  blame.proof = is_other_way            ? Blame::Proof::first_set
+                : blame.sets.size() > 1 ? Blame::Proof::any_set
+                : search.only_adds      ? Blame::Proof::adds
+                                        : Blame::Proof::needed;
   return blame;
 }
 

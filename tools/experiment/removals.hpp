@@ -19,8 +19,8 @@ scenarios::Trial with_only(const reports::FaultIndices& kept, scenarios::Trial t
 struct Measure {
   std::function<std::int64_t(const reports::RunResult&)> amount_in;
   bool needs_a_fault = false;  // If true, a run without a fault has no such figure.
-  // If it is set, it measures the faults that are left once the first set has been found.
-  std::function<std::int64_t(const reports::RunResult&)> amount_in_rest = nullptr;
+  // If it is set, it returns true for a run that has the symptom for another reason.
+  std::function<bool(const reports::RunResult&)> has_other_cause = nullptr;
 };
 
 // The repetitions of one run. Each is made once, and serves all symptoms.

@@ -213,7 +213,8 @@ std::optional<reports::MatchingDefect> matching_defect(const scenarios::Experime
          with_defects(symptoms_of(*run, drill, own), drill, *run, run->health.sign_lines)) {
       const scenarios::DefectRow* const defect = finding.defect;
       if (defect != nullptr && (defect->simulated || experiment.world().rocketmq))
-        return reports::MatchingDefect{defect->id, defect->text, reports::text_of(cell->id), run->seed};
+        return reports::MatchingDefect{defect->id, defect->text, reports::text_of(cell->id),
+                                       run->seed};
     }
   }
   return std::nullopt;

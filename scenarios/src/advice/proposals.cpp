@@ -74,6 +74,15 @@ std::vector<Remedies> against_large_messages(const Drill& drill) {
                    "Producers have a limit of the same name.")}};
 }
 
+// The delay levels keep their offsets in a file of their own.
+std::vector<Remedies> against_stale_offsets(const Drill& drill) {
+  std::vector<Remedies> all;
+  if (std::ranges::any_of(drill.producers, [](const auto& each) { return each.delay_level > 0; }))
+    all.push_back({setting("flushDelayOffsetInterval", "1000")});
+  all.push_back({setting("flushConsumerOffsetInterval", "1000")});
+  return all;
+}
+
 Remedies keeping_files() {
   return {{.key = "cleanFileForciblyEnable",
            .value = "false",
@@ -106,7 +115,7 @@ std::vector<Remedies> against_cause(Cause cause, const Drill& drill, const Cell&
     case Cause::retries:
       return {{{Remedy::Of::producers, "retries", "0",
                 "The application must then handle failed sends; idempotent consumers are safer."}}};
-    case Cause::stale_offsets: return {{setting("flushConsumerOffsetInterval", "1000")}};
+    case Cause::stale_offsets: return against_stale_offsets(drill);
     case Cause::reused_offsets: return {{setting("flushDiskType", "SYNC_FLUSH")}};
     case Cause::slow_start:
       return {{{Remedy::Of::jvms, "pre_touch", "false",

@@ -25,11 +25,16 @@ bool delivers_enough(Symptom symptom, const reports::RunResult& before,
          amount_of(Symptom::outage, before) == reports::kEndlessOutage;
 }
 
-// Returns false if the change loses more messages, or leaves the cluster unwritable.
+// Returns false if the change loses more messages, adds other damage, or leaves the cluster
+// unwritable.
 bool is_acceptable(Symptom symptom, const Observation& was, const Observation& is) {
   const RunResult& before = was.result.runs.front();
   const RunResult& after = is.result.runs.front();
-  if (is.harm.unread || is.harm.acked == 0 || is.harm.lost > was.harm.lost) return false;
+  if ((is.harm.unread && !was.harm.unread) || is.harm.acked == 0 || is.harm.lost > was.harm.lost)
+    return false;
+  for (const Symptom damage : {Symptom::unread, Symptom::skipped}) {
+    if (amount_of(damage, before) == 0 && amount_of(damage, after) > 0) return false;
+  }
   if (after.fault_took_effect() && before.rto.fault_ns && !after.rto.fault_ns) return false;
   return after.fault_took_effect() == before.fault_took_effect() &&
          delivers_enough(symptom, before, after);
@@ -65,8 +70,10 @@ std::string effect_in_words(const Remedies& change, Symptom symptom, const Obser
     return text + fmt::format(", but lost messages {} -> {}.", was.harm.lost, is.harm.lost);
   if (is.harm.lost > was.harm.lost)
     return text + fmt::format(", but {} of the acked messages were then lost.", is.harm.lost);
-  if (amount_of(symptom, after) < amount_of(symptom, before) && !is_acceptable(symptom, was, is))
-    text += ", but no more messages got through";
+  if (!delivers_enough(symptom, before, after)) text += ", but no more messages got through";
+  if (after.fault_took_effect() && before.rto.fault_ns && !after.rto.fault_ns)
+    text += ", but writes never resumed";
+  if (is.harm.unread) text += ". The store could not be read, so a loss was not checked";
   return text + ".";
 }
 
@@ -116,24 +123,26 @@ Relief Adviser::against(const reports::Diagnosis& diagnosis, const Propose& prop
     const Remedies change = without_present(proposal, problem, trial);
     if (change.empty() || under(change).empty()) continue;
     const Observation& is = under(change).front();
+    if (!is.result.runs.front().has_figures()) continue;
     const std::int64_t after = amount_of(symptom, is.result.runs.front());
     // Every change shifts the timing, so a gain of less than a quarter can be chance.
-    if (!is_acceptable(symptom, was, is) || after > before / 4 * 3) {
-      if (after <= before / 4 * 3 && !is.harm.unread) {
+    const bool has_gain = after <= before / 4 * 3;
+    if (!is_acceptable(symptom, was, is) || !has_gain) {
+      if (has_gain) {
         too_costly.push_back(effect_in_words(change, symptom, was, is));
-      } else if (is.result.runs.front().has_figures()) {
+      } else {
         useless.push_back(text_of(change));
       }
       continue;
     }
     if (best.fix && best.fix->after <= after) continue;
-    best = {
-        reports::TestedFix{fix_parts_of(change), before, after, is_cure(symptom, before, after)},
-        effect_in_words(change, symptom, was, is)};
+    best = {reports::TestedFix{fix_parts_of(change), before, after,
+                               !is.harm.unread && is_cure(symptom, before, after)},
+            effect_in_words(change, symptom, was, is)};
     for (const Remedy& remedy : change) {
       if (!remedy.cost.empty()) best.effect += " " + remedy.cost;
     }
-    if (best.fix->is_cure) break;
+    if (is_cure(symptom, before, after)) break;
   }
   if (best.fix) return best;
   if (!useless.empty())
