@@ -267,9 +267,10 @@ Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
   if (const auto most = most_failed_after_faults(run)) root = cause_of(*most, run);
   if (root.cause == Cause::bare_fault) root = cause_of_stages(run, outage_ns).value_or(root);
   // The outage is measured from a fault, and has ended by that time.
-  const std::int64_t until_ns = outage_ns == kEndless || run.rto.client_ns > run.rto.fault_ns
-                                    ? kEndless
-                                    : run.fault()->began_ns + run.rto.fault_ns.value_or(0);
+  std::int64_t until_ns =
+      outage_ns == kEndless ? kEndless : run.fault()->began_ns + run.rto.fault_ns.value_or(0);
+  for (const FailedSends& sends : run.health.failed_sends)
+    until_ns = std::max(until_ns, sends.last_ns);
   const bool only_producer_stopped =
       run.health.sends_failed() == 0 &&
       every_fault(faults_during_outage(run), run,
@@ -405,17 +406,25 @@ std::optional<Diagnosis> diagnosis_of(Symptom symptom, const RunResult& run) {
 }
 
 Blame Diagnosis::untested_blame() const {
-  return root.follows_faults && !suspects.empty() ? Blame{{suspects}} : Blame();
+  const bool names_faults =
+      root.follows_faults && root.cause != Cause::unknown && !suspects.empty();
+  return names_faults ? Blame{{suspects}} : Blame();
 }
 
-// Only an experiment lets a fault follow the word "because".
+// Only an experiment lets a fault follow the word "because". Of several untested faults, some may
+// have begun after the symptom.
 std::string Diagnosis::text(const Blame& blame, const RunResult& run) const {
   const std::string faults = blame_text(blame, run);
-  if (!root.text.empty())
-    return what + ", because " + root.text + (faults.empty() ? "" : ", after " + faults);
-  if (!faults.empty() && blame.proof != Blame::Proof::none) return what + ", because of " + faults;
-  return what + (faults.empty() ? "" : " after " + faults) +
-         (root.cause == Cause::unknown ? "; the cause is unknown" : "");
+  const bool is_tested = blame.proof != Blame::Proof::none;
+  const std::string text = root.text.empty() ? what : what + ", because " + root.text;
+  if (faults.empty() && root.cause == Cause::unknown && root.text.empty()) {
+    const std::string company = is_tested ? "" : faults_text(suspects, run);
+    return text + (company.empty() ? "" : " in a run with " + company) + "; the cause is unknown";
+  }
+  if (faults.empty()) return text;
+  if (!is_tested && blame.faults().size() > 1) return text + ", in a run with " + faults;
+  if (!root.text.empty()) return text + ", after " + faults;
+  return text + (is_tested ? ", because of " : " after ") + faults;
 }
 
 std::string_view name_of(Symptom symptom) {

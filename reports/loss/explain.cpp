@@ -167,6 +167,7 @@ void take_root(const RunResult& run, LossMechanism& m) {
     if ((!loses && !erased) || !m.root.empty()) continue;
     m.root = cause_of(trouble, run).text;
     m.store_erased = erased;
+    m.second_master = trouble.kind == TroubleKind::second_master;
   }
 }
 
@@ -471,8 +472,7 @@ std::string explain_without_example(const LossMechanism& m) {
     return "the broker stopped checking " + counted(m.lost, "committed transaction") +
            " before it had delivered them; see transactionCheckMax and fileReservedTime";
   }
-  const bool has_second_master = !m.root.empty() && !m.kept_on.empty();
-  if (m.several_faults || m.store_erased || has_second_master)
+  if (m.several_faults || m.store_erased || m.second_master)
     return with_stopped(m, explain_several(m));
   std::string text = with_stopped(m, effect_of(m));
   if (destroys_disk(m) && m.hit_master) return explain_destruction(m, text);

@@ -73,7 +73,8 @@ struct LossMechanism {
   OwnershipReport ownership;
   std::string root;     // The first trouble in the cluster that loses messages, in words; or empty.
   std::string example;  // What became of the copies of the first lost message that was traced.
-  bool store_erased = false;  // `root` is a store that was lost with its pod or container.
+  bool store_erased = false;   // `root` is a store that was lost with its pod or container.
+  bool second_master = false;  // `root` is a second master, which no fault explains.
 };
 LossMechanism mechanism_of(const RunList& runs);
 

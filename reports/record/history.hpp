@@ -229,6 +229,9 @@ struct ResetToEnd {
   // When the newest message of each queue that the group had received by then was sent. The reset
   // does not excuse a message that was acked before that, because the group had passed it already.
   std::map<QueueKey, std::int64_t> reached_ns = {};
+  // If true, the reset may not have moved this consumer. It then excuses only the messages after
+  // which the consumer has received a later one of their queue.
+  bool may_have_missed = false;
 };
 
 struct History {
@@ -286,7 +289,14 @@ struct History {
       const AttemptRecord* const acked = acked_attempt(send);
       if (send.invoked_ns > reset.at_ns) return false;
       if (acked == nullptr) return true;
-      const auto reached = reset.reached_ns.find({group_of(*acked), acked->queue_id});
+      const QueueKey queue{group_of(*acked), acked->queue_id};
+      const auto has_passed_it = [&](const ConsumerRecord& life) {
+        const auto newest = life.newest_by_queue.find(queue);
+        return life.name == reader.name && newest != life.newest_by_queue.end() &&
+               newest->second > send.key;
+      };
+      if (reset.may_have_missed && std::ranges::none_of(consumers, has_passed_it)) return false;
+      const auto reached = reset.reached_ns.find(queue);
       return reached == reset.reached_ns.end() || send.completed_ns >= reached->second;
     };
     const auto own = resets.find(reader.name);

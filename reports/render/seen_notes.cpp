@@ -36,7 +36,8 @@ std::string refusal_in_words(const RunResult& run) {
       first = &sends;
   }
   if (first == nullptr) return "";
-  return fmt::format("The first refused send {}: {}", first->what, shortened(first->remark));
+  return fmt::format("The first refusal of a send had the status {}: {}", first->status,
+                     shortened(first->remark));
 }
 
 }  // namespace

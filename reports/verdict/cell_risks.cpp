@@ -88,10 +88,19 @@ class RiskFinder {
                                            : account.waiting;
     if (late > 0 && !predicts({undelivered, delivery_first, delivery_recovery}) &&
         !predicts_none(delivered) && (account.overdue > 0 || !predicts({delayed_waiting}))) {
-      add(RiskKind::undelivered,
+      const std::string text =
           account.overdue > 0
               ? fmt::format("{} not delivered to {}", share(late), account.group)
-              : fmt::format("{} got no message before the run ended", account.group));
+              : fmt::format("{} got no message{} before the run ended", account.group,
+                            std::ranges::count(run_.accounts, account.group, &Account::group) > 1
+                                ? " of the topic " + account.topic
+                                : "");
+      // Each topic of a group has its own account.
+      const auto known = std::ranges::find(risks_, RiskKind::undelivered, &RiskNote::kind);
+      if (known != risks_.end() &&
+          std::ranges::count(run_.accounts, account.group, &Account::group) > 1)
+        known->text += ", and " + text;
+      add(RiskKind::undelivered, text);
     }
   }
 

@@ -3,7 +3,7 @@
 import json
 import sys
 
-from command_test import main
+from command_test import ROOT, main
 
 SECOND = 1_000_000_000
 HARMLESS = {"do": "clock.drift", "on": "a", "ppm": 5}
@@ -170,6 +170,42 @@ def artefacts(session):
                       f"FAIL ({label})" in answer.text and answer.run["verdict"] != "pass", answer.text)
 
 
+def overlapping_faults(session):
+    pair = {"a": {}, "b": {"role": "slave"}}
+    off = at(1, {"do": "host.power-loss", "on": "b", "for": "5 s"})
+    answer = Answer(session, drill(off, at(1, {"do": "process.pause", "on": "a", "for": "25 s"}), brokers=pair))
+    session.check("a slave's power loss gives no stage of the master's outage",
+                  "power off" not in answer.text and 1 in answer.blame("outage")[0], answer.text)
+    answer = Answer(session, drill(at(1, {"do": "operator.restart", "on": "p", "for": "20 s"})))
+    session.check("a stopped producer is no downtime of the brokers",
+                  "nothing was sent" in answer.found["outage"]["text"] and "planned" not in answer.text,
+                  answer.text)
+
+
+def costly_changes(session):
+    answer = Answer(session, drill(at(1, {"do": "host.destroy", "on": "a"}), brokers={"a": {}, "b": {}}))
+    session.check("a store that cannot be read does not hide a fix of the client",
+                  "latency_fault_tolerance" in answer.changes("failed-sends"), answer.text)
+    topic = {"on": "a", "topic": "drill"}
+    plan = (at(1, topic | {"do": "operator.delete-topic"}), at(30, topic | {"do": "operator.create-topic"}))
+    scenario = drill(*plan, conf={"a": {"autoCreateTopicEnable": False}})
+    scenario["load"]["consumers"] = {"c": {"group": "g"}}
+    answer = Answer(session, scenario)
+    session.check("a change after which a consumer skips messages is no fix",
+                  answer.found["failed-sends"]["cause"] == "missing-topic" and not answer.changes("failed-sends"),
+                  answer.text)
+
+
+def upgrade(session):
+    """5.3.2 and later drop timed messages unless a new key is set (apache/rocketmq#8979)."""
+    answer = Answer(session, None, "--conf", ROOT / "docs/examples/controller", "--rocketmq", "5.1.4",
+                    "--faults", "new-log-file", "--seed", "1")
+    upgrades = [fix for fix in answer.result["advice"]["fixes"] if "RocketMQ 5" in str(fix["change"])]
+    session.check("each upgrade includes that key",
+                  upgrades and all(fix["settings"].get("timerEnableRetryUntilSuccess") == "true"
+                                   for fix in upgrades), answer.text)
+
+
 def neighbours(session):
     """Two groups share a host, and only one of them can lose messages in a power loss."""
     for safe, exposed in ("ab", "ba"):
@@ -191,4 +227,4 @@ def neighbours(session):
 
 if __name__ == "__main__":
     sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
-                  neighbours))
+                  overlapping_faults, costly_changes, upgrade, neighbours))

@@ -43,7 +43,7 @@ def drills(session):
     done = session.expect("a consumer skips messages after an unclean election",
                           ["run", ROOT / "scenarios/incidents/b155-skip-after-truncation.json",
                            "--seed", "1"],
-                          0, "Prevent the loss")
+                          0, "were skipped by a consumer")
     session.check("the advice names no role of the classic mode",
                   "SYNC_MASTER" not in done.stdout, done.stdout)
 

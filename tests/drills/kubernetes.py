@@ -77,7 +77,7 @@ def drills(session):
         seeds = size([] if path.stem == "tuned" else ["--seed", "1"], ["--seed", "1..20"])
         session.expect(f"{path.name} holds", ["run", path, *seeds], 0)
     session.expect("the summary names the forced detach as the cause of failed sends",
-                   ["run", DRILLS / "b133-dead-mount.json", "--seed", 1], 0, "Power a node off")
+                   ["run", DRILLS / "b133-dead-mount.json", "--seed", 1], 0, "Kubernetes detached the volume")
     session.expect("a seed repeats bit for bit", ["run", DRILLS / "probes.json", "--seed", 1, "--verify"], 0)
 
 

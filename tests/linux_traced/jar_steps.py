@@ -139,5 +139,27 @@ def reset_beside_pops(session):
     session.check("the reset is not given all repeats", causes == ["unknown"], str(findings))
 
 
+def broadcast_reset(session):
+    """A member that is down during a reset to the end is not moved, so it is still owed its backlog."""
+    member = {"group": "caches", "broadcast": True}
+    plan = [
+        {"do": "process.kill", "on": "c2", "when": "0 s"},
+        {"do": "operator.reset-offsets", "on": "c1", "position": "last", "when": "12 s"},
+    ]
+    file = java_drill(
+        session,
+        release="5.3.3",
+        load={
+            "producers": {"p": {"rate": "10/s", "messages": 150}},
+            "consumers": {"c1": member, "c2": member},
+        },
+        phases={"prepare": "30 s", "warm": "5 s", "inject": "15 s", "heal": "1 ms", "settle": "1 s"},
+        faults={"plan": plan},
+        expectations=["undelivered = 0"],
+    )
+    (result,) = run(session, "the backlog counts as undelivered", [file], 1)
+    session.check("nearly all of it", result["metrics"]["undelivered"] > 80, str(result["metrics"]))
+
+
 if __name__ == "__main__":
-    sys.exit(main(subscriptions, order, steps, partial_reset, reset_beside_pops))
+    sys.exit(main(subscriptions, order, steps, partial_reset, reset_beside_pops, broadcast_reset))

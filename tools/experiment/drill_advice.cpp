@@ -153,15 +153,17 @@ class Repeats {
 
 std::string needed_in_words(const RunResult& run, const reports::Blame& blame) {
   using enum reports::Blame::Proof;
-  const auto began =
-      std::ranges::count_if(run.faults, [](const auto& each) { return each.began_ns >= 0; });
   const reports::FaultIndices faults = blame.faults();
-  if (blame.proof == none || (began == 1 && !faults.empty())) return "";
+  if (blame.proof == none) return "";
   if (faults.empty()) return "Messages are also lost without any fault.";
   if (blame.proof == any_set)
     return fmt::format("Messages are lost with {}.", blame_text(blame, run));
-  if (std::ssize(faults) == began || blame.proof == first_set)
+  const auto is_step = [&run](std::size_t i) { return !run.faults[i].breaks; };
+  if (blame.proof == first_set || std::ranges::any_of(faults, is_step))
     return fmt::format("The loss needs {}.", blame_text(blame, run));
+  const auto began = std::ranges::count_if(
+      run.faults, [](const auto& each) { return each.breaks && each.began_ns >= 0; });
+  if (began == 1) return "";
   return fmt::format("Of the run's {} faults, the loss needs {}: {}.", began, faults.size(),
                      faults_text(faults, run));
 }

@@ -139,9 +139,13 @@ Blame Removals::blame(const Measure& measure, bool doubts_last_fault, int& budge
     if (blamed.empty() && !kept.empty()) return {{faults_of(whole_)}};
     if (blamed.empty() || blame.sets.empty()) smallest_ = run_with(kept, budget);
     if (blamed.empty()) return {.proof = Blame::Proof::needed};
+    const RunResult* const alone = blame.sets.empty() ? nullptr : run_with(kept, budget);
+    if (alone != nullptr && search.has_other_cause(*alone)) {
+      // No operator would take a step without the fault that it answers.
+      if (!any_fault(blamed, whole_, &reports::FaultFact::breaks)) break;
+      is_other_way = true;
+    }
     blame.sets.push_back(blamed);
-    const RunResult* const alone = blame.sets.size() > 1 ? run_with(kept, budget) : nullptr;
-    is_other_way = is_other_way || (alone != nullptr && search.has_other_cause(*alone));
     rest = without(rest, blamed);
     search.needs_same_cause = false;
     search.doubts_last_fault = search.doubts_last_fault || blame.sets.size() > 1;

@@ -58,9 +58,15 @@ Task<void> run_reset(Context& context, Cluster& cluster, const ConsumerSpec& con
   allow_repeated_pops(cluster.recorder, consumer, cluster.recorder.now_ns());
   if (!accepted) hit.in_vain();
   if (!accepted || !to_last) co_return;
-  for (const ConsumerSpec& member : cluster.drill.consumers) {
-    if (member.group == consumer.group && member.topic == consumer.topic)
-      cluster.recorder.history().resets[member.name].push_back(reset_of(cluster.recorder, member));
+  const auto is_member = [&consumer](const ConsumerSpec& each) {
+    return each.group == consumer.group && each.topic == consumer.topic;
+  };
+  for (const ConsumerSpec& member : cluster.drill.consumers | std::views::filter(is_member)) {
+    reports::ResetToEnd moved = reset_of(cluster.recorder, member);
+    // RocketMQ 5 moves only the first member of a broadcast group that pulls from a queue.
+    moved.may_have_missed =
+        member.broadcast && std::ranges::count_if(cluster.drill.consumers, is_member) > 1;
+    cluster.recorder.history().resets[member.name].push_back(std::move(moved));
   }
 }
 
