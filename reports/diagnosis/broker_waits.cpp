@@ -6,6 +6,7 @@
 #include <array>
 
 #include "reports/diagnosis/blame.hpp"
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/waits/waits.hpp"
 
@@ -20,6 +21,19 @@ bool can_delay_sends(const WaitFact& wait, const RunResult& run) {
   const auto is_worker = [&wait](std::string_view name) { return wait.worker.starts_with(name); };
   return broker != run.replicas.end() && std::ranges::none_of(kBackground, is_worker) &&
          (run.health.waits_for_slave || !is_slave_at(*broker, run, wait.longest_began_ns));
+}
+
+bool can_explain_outage(const WaitFact& wait, const RunResult& run) {
+  if (!std::ranges::contains(run.replicas, wait.process, &ReplicaFacts::broker)) return true;
+  if (!can_delay_sends(wait, run)) return false;
+  // With a single fault, the waits show what it did.
+  if (suspects_until(run, std::numeric_limits<std::int64_t>::max()).size() < 2 ||
+      !run.fault_took_effect())
+    return true;
+  std::int64_t outage_ns = std::min(amount_of(Symptom::outage, run), time_waited_ns(run));
+  for (const GroupReport& group : run.groups) outage_ns = std::max(outage_ns, group.outage_ns);
+  return wait.total_ns >= outage_ns / 4 &&
+         wait.longest_began_ns + wait.longest_ns >= run.fault()->began_ns;
 }
 
 std::string longest_broker_wait(const RunResult& run, const WaitLimits& limits) {

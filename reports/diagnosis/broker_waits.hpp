@@ -13,6 +13,10 @@ namespace drydock::reports {
 // wait holds up a send, the sending thread has a wait of its own.
 bool can_delay_sends(const WaitFact& wait, const RunResult& run);
 
+// Returns false for the waits of a broker that delay no send, are too short for the run's outage,
+// or had ended before its fault.
+bool can_explain_outage(const WaitFact& wait, const RunResult& run);
+
 // What the waits of one thread at one place must reach.
 struct WaitLimits {
   std::int64_t longest_ns = 0;

@@ -173,10 +173,18 @@ bool stopped_a_master(const RunResult& run, std::int64_t at_least_ns) {
          std::ranges::any_of(run.groups, was_down) || std::ranges::any_of(run.faults, stops);
 }
 
+// A broker's own clock tells for how long it has held a message.
+bool stepped_a_clock(const RunResult& run) {
+  return any_fault(suspects_until(run, kEndless), run,
+                   [](const FaultFact& fault) { return fault.kind == "clock.step"; });
+}
+
 Diagnosis of_late_delayed(const RunResult& run, std::int64_t late_ns) {
   RootCause root{Cause::bare_fault, "the broker released them late"};
   const bool held = run.deferred.delays.value_or(DelayReport()).held_ns >= late_ns / 2;
-  if (!held) {
+  if (stepped_a_clock(run)) {
+    root = {};
+  } else if (!held) {
     root = {Cause::bare_fault, "they stayed unread long after the broker had released them"};
   } else if (stopped_a_master(run, late_ns / 2)) {
     root = {Cause::stopped_schedule,
@@ -416,7 +424,12 @@ Blame Diagnosis::untested_blame() const {
 std::string Diagnosis::text(const Blame& blame, const RunResult& run) const {
   const std::string faults = blame_text(blame, run);
   const bool is_tested = blame.proof != Blame::Proof::none;
-  const std::string text = root.text.empty() ? what : what + ", because " + root.text;
+  // A recorded reason is the effect of one of the faults that add to the symptom.
+  const bool is_partial = blame.proof == Blame::Proof::adds && blame.faults().size() > 1 &&
+                          root.cause != Cause::retries;
+  const std::string text =
+      root.text.empty() ? what
+                        : what + (is_partial ? ", partly because " : ", because ") + root.text;
   if (faults.empty() && root.cause == Cause::unknown && root.text.empty()) {
     const std::string company = is_tested ? "" : faults_text(suspects, run);
     return text + (company.empty() ? "" : " in a run with " + company) + "; the cause is unknown";
@@ -442,7 +455,7 @@ std::int64_t amount_of(Symptom symptom, const RunResult& run) {
     case Symptom::late: return run.health.consumer_wait.length_ns;
     case Symptom::late_delayed: {
       const DelayReport delays = run.deferred.delays.value_or(DelayReport());
-      return std::max(delays.lateness_ns.value_or(0), delays.held_ns);
+      return std::max(delays.lateness_ns.value_or(0), stepped_a_clock(run) ? 0 : delays.held_ns);
     }
     case Symptom::slowdown: return run.health.degradation.slow_ns;
     case Symptom::latency: return run.sends.empty() ? 0 : run.sends.front().p99_ns;

@@ -195,8 +195,13 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
     // Clients ask for their routes every 30 s. Only RocketMQ's own master can refuse sends for
     // good.
     const Election& last = run.failover->elections.back();
+    // No route leads to a master before one serves.
+    if (last.serving_ns < 0 || last.serving_ns - sends.first_ns > sends.last_ns - last.serving_ns) {
+      return {Cause::bare_fault, run.failover->elections.size() == 1
+                                     ? "the group had no master for most of that time"
+                                     : ""};
+    }
     const bool outlasts_route = run.missing_probes.contains(Probe::engine_events) &&
-                                last.serving_ns >= 0 &&
                                 sends.last_ns - last.serving_ns > 60'000'000'000;
     return {Cause::bare_fault,
             outlasts_route ? "the new master had no free buffer in its transient pool, or " +

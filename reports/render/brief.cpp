@@ -84,12 +84,6 @@ void add_explanations(const DrillResult& result, Brief& brief) {
   std::ranges::move(seen_notes(result, first), std::back_inserter(brief.notes));
 }
 
-// A wait of a broker's background thread delays no send.
-bool can_explain_outage(const WaitFact& wait, const RunResult& run) {
-  return !std::ranges::contains(run.replicas, wait.process, &ReplicaFacts::broker) ||
-         can_delay_sends(wait, run);
-}
-
 std::string outage_cause_in_words(const CellResult& cell, const std::string& stage,
                                   const Brief& brief) {
   const auto mixed = std::ranges::find_if(cell.runs, has_mixed_outage);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "reports/diagnosis/broker_waits.hpp"
 #include "reports/loss/explain.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
@@ -35,6 +36,11 @@ bool has_remedy_to_show(const Explanation& each) {
   return each.symptom && (each.notable || !each.remedy().empty());
 }
 
+// With several faults, a wait can be the effect of one that did no harm.
+bool is_worth_telling(const WaitFact& wait, const RunResult& run) {
+  return run.faults.size() < 2 || can_explain_outage(wait, run);
+}
+
 // A cell without a loss says why its messages survived.
 std::string causes_in_full(const DrillResult& result, const Brief& brief) {
   std::vector<std::string> sentences;
@@ -50,8 +56,9 @@ std::string causes_in_full(const DrillResult& result, const Brief& brief) {
            (each.symptom == Symptom::outage && each.blame.proof != Blame::Proof::none)))
         clauses.push_back(each.text);
     }
-    clauses.insert(clauses.end(), {describe_longest(cell->runs), describe_oom_kills(cell->runs),
-                                   describe_refused_opens(cell->runs)});
+    clauses.insert(clauses.end(),
+                   {describe_longest(cell->runs, is_worth_telling), describe_oom_kills(cell->runs),
+                    describe_refused_opens(cell->runs)});
     std::erase(clauses, "");
     sentences.push_back(
         fmt::format("{}{}.", prefix_of_cell(result, text_of(cell->id)), fmt::join(clauses, "; ")));

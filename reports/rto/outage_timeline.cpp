@@ -57,6 +57,8 @@ StageTimeline restart_timeline(const WayBack& way, const BrokerLife& last, const
   BrokerLife previous;
   for (const BrokerLife& life : way.lives) {
     if (life.broker != last.broker) continue;
+    // What a slave did while the operator waited has not prolonged the outage.
+    if (life.promoted_ns >= fault.began_ns) timeline.clear();
     if (life.started_ns >= fault.began_ns) add_launch(previous, life, fault, timeline);
     add_start(life, timeline);
     if (&life == &last) break;

@@ -182,6 +182,35 @@ def overlapping_faults(session):
                   answer.text)
 
 
+def unrelated_facts(session):
+    hang = at(0, {"do": "disk.hang", "on": "a", "for": "2 s"})
+    pause = at(10, {"do": "process.pause", "on": "a", "for": "25 s"})
+    answer = Answer(session, drill(hang, pause, conf={"a": {"flushDiskType": "SYNC_FLUSH"}}))
+    session.check("an earlier wait for the disk is no part of the outage",
+                  "before the fault" not in answer.text, answer.text)
+    followers = [at(1, {"do": "process.kill", "on": name, "for": "20 s"}) for name in "bc"]
+    brokers = {"a": {}, "b": {"role": "slave"}, "c": {"role": "slave"}}
+    raft = {"name_servers": {"ns": {}}, "dledger": {}, "brokers": brokers}
+    answer = Answer(session, drill(*followers, topology=raft))
+    session.check("a lost majority is not blamed on a route",
+                  "route" not in answer.found["outage"]["text"] and answer.blame("outage")[0] == [0, 1],
+                  answer.text)
+    step = at(1, {"do": "clock.step", "on": "a", "by": "-3600 s", "for": "20 s"})
+    delayed = drill(step, producer={"delay_level": 2}, demands="safety")
+    delayed["load"]["consumers"] = {"c": {}}
+    answer = Answer(session, delayed)
+    session.check("a step of the broker's clock is no lateness of an hour",
+                  "3600 s late" not in answer.text, answer.text)
+    wipe = at(0, {"do": "disk.wipe", "on": "b", "for": "1 s"})
+    plan = (wipe, at(2, {"do": "host.destroy", "on": "a"}), at(30, {"do": "operator.promote", "on": "b"}))
+    scenario = drill(*plan, brokers={"a": {}, "b": {"role": "slave"}})
+    scenario["timing"]["broker_start"] = "8 s"
+    scenario["phases"]["hold"] = "80 s"
+    stages = Answer(session, scenario).run["rto"]["detailed_stages_ns"]
+    session.check("a slave's restart does not shorten the operator's delay",
+                  stages["operator_delay"] == 28 * SECOND, str(stages))
+
+
 def costly_changes(session):
     answer = Answer(session, drill(at(1, {"do": "host.destroy", "on": "a"}), brokers={"a": {}, "b": {}}))
     session.check("a store that cannot be read does not hide a fix of the client",
@@ -199,7 +228,7 @@ def costly_changes(session):
 def upgrade(session):
     """5.3.2 and later drop timed messages unless a new key is set (apache/rocketmq#8979)."""
     answer = Answer(session, None, "--conf", ROOT / "docs/examples/controller", "--rocketmq", "5.1.4",
-                    "--faults", "new-log-file", "--seed", "1")
+                    "--faults", "site-between-sends", "--seed", "1")
     upgrades = [fix for fix in answer.result["advice"]["fixes"] if "RocketMQ 5" in str(fix["change"])]
     session.check("each upgrade includes that key",
                   upgrades and all(fix["settings"].get("timerEnableRetryUntilSuccess") == "true"
@@ -227,4 +256,4 @@ def neighbours(session):
 
 if __name__ == "__main__":
     sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
-                  overlapping_faults, costly_changes, upgrade, neighbours))
+                  overlapping_faults, unrelated_facts, costly_changes, upgrade, neighbours))

@@ -270,6 +270,7 @@ Observations Adviser::checked(const Remedies& change) {
         add_sighting(seen.harm.causes, cause, sighting);
     }
     seen.harm.stays_down = fresh.stays_down || other.stays_down;
+    seen.harm.skipped = std::max(fresh.skipped, other.skipped);
     seen.harm.outage_ns = (fresh.outage_ns + other.outage_ns) / 2;
     seen.harm.shortest_outage_ns = std::min(fresh.shortest_outage_ns, other.shortest_outage_ns);
     seen.harm.longest_outage_ns = std::max(fresh.longest_outage_ns, other.longest_outage_ns);

@@ -251,6 +251,17 @@ reports::Fix fix_of(const Remedies& change, const Observations& before, const Ob
     if (remedy.stops_writes) fix.has_untried_cost = true;
     if (!remedy.cost.empty()) fix.caveats.push_back(remedy.cost);
   }
+  for (const Observation& seen : after) {
+    // The main job has a row for skips. A drill's fix must mention them itself.
+    const Observation* const earlier = named(before, seen.name);
+    if (!seen.entry.empty() || earlier == nullptr ||
+        seen.harm.skipped <= earlier->harm.skipped + earlier->harm.skipped / 10)
+      continue;
+    fix.caveats.push_back(fmt::format("Consumers then skip {} (now: {}).",
+                                      reports::counted(seen.harm.skipped, "message"),
+                                      earlier->harm.skipped));
+    break;
+  }
   const reports::Outlook now = outlook_of(before);
   for (const reports::FaultCase& loss : now.losses) {
     if (!lists(fix.outlook.losses, loss.name) && !lists(fix.outlook.unanswered, loss.name))

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "engine/config/settings.hpp"
+#include "reports/record/numbers.hpp"
 #include "scenarios/src/advice/adviser.hpp"
 #include "scenarios/src/explore/trial.hpp"
 
@@ -67,9 +68,11 @@ std::string effect_in_words(const Remedies& change, Symptom symptom, const Obser
       text += ", but " + difference_in(other, before, after);
   }
   if (is.harm.lost > was.harm.lost && !was.harm.unread)
-    return text + fmt::format(", but lost messages {} -> {}.", was.harm.lost, is.harm.lost);
+    return text + fmt::format(", but lost messages {} -> {}.", reports::count_text(was.harm.lost),
+                              reports::count_text(is.harm.lost));
   if (is.harm.lost > was.harm.lost)
-    return text + fmt::format(", but {} of the acked messages were then lost.", is.harm.lost);
+    return text + fmt::format(", but {} of the acked messages were then lost.",
+                              reports::count_text(is.harm.lost));
   if (!delivers_enough(symptom, before, after)) text += ", but no more messages got through";
   if (after.fault_took_effect() && before.rto.fault_ns && !after.rto.fault_ns)
     text += ", but writes never resumed";
