@@ -79,8 +79,9 @@ def fixed_times(session):
 
 def without_faults(session):
     """The load fills the disk by itself."""
+    small = {"mappedFileSizeCommitLog": 4 << 20, "maxHashSlotNum": 100, "maxIndexNum": 400}
     scenario = drill(at(1, HARMLESS), expect=["send.failed = 0"], producer={"body": "256 KiB"},
-                     conf={"a": {"mappedFileSizeCommitLog": 4 << 20, "maxHashSlotNum": 100, "maxIndexNum": 400}})
+                     conf={"a": small})
     scenario["topology"] |= {"hosts": {"h": {"disk": {"size": "128 MiB"}}}, "brokers": {"a": {"host": "h"}}}
     answer = Answer(session, scenario)
     session.check("a failing drill finds that its only fault is not needed",
@@ -126,7 +127,8 @@ def recorded_facts(session):
                   answer.found["outage"]["cause"] == "no-electable-replica"
                   and answer.blame("outage") == ([0, 1], True), answer.text)
     verify = {"enabledAppendPropCRC": True, "forceVerifyPropCRC": True}
-    answer = Answer(session, drill(at(0, {"do": "operator.reconfigure", "on": "a", "set": verify, "for": "1 s"})))
+    change = {"do": "operator.reconfigure", "on": "a", "set": verify, "for": "1 s"}
+    answer = Answer(session, drill(at(0, change)))
     session.check("a truncation is not explained by a flush",
                   answer.found["loss"]["cause"] == "log-damaged" and "not yet flushed" not in answer.text,
                   answer.text)
@@ -173,7 +175,8 @@ def artefacts(session):
 def overlapping_faults(session):
     pair = {"a": {}, "b": {"role": "slave"}}
     off = at(1, {"do": "host.power-loss", "on": "b", "for": "5 s"})
-    answer = Answer(session, drill(off, at(1, {"do": "process.pause", "on": "a", "for": "25 s"}), brokers=pair))
+    pause = at(1, {"do": "process.pause", "on": "a", "for": "25 s"})
+    answer = Answer(session, drill(off, pause, brokers=pair))
     session.check("a slave's power loss gives no stage of the master's outage",
                   "power off" not in answer.text and 1 in answer.blame("outage")[0], answer.text)
     answer = Answer(session, drill(at(1, {"do": "operator.restart", "on": "p", "for": "20 s"})))
@@ -221,8 +224,8 @@ def costly_changes(session):
     scenario["load"]["consumers"] = {"c": {"group": "g"}}
     answer = Answer(session, scenario)
     session.check("a change after which a consumer skips messages is no fix",
-                  answer.found["failed-sends"]["cause"] == "missing-topic" and not answer.changes("failed-sends"),
-                  answer.text)
+                  answer.found["failed-sends"]["cause"] == "missing-topic"
+                  and not answer.changes("failed-sends"), answer.text)
 
 
 def upgrade(session):
@@ -251,7 +254,8 @@ def neighbours(session):
         answer = Answer(session, None, "--conf", "compose.yaml", "--faults", "power-loss", "--seed", "1")
         first = answer.result["risks"][0]
         session.check(f"the loss is attributed to {exposed}",
-                      first["condition"].endswith(" in " + exposed) and f"Master loses power ({exposed})" in answer.text, answer.text)
+                      first["condition"].endswith(" in " + exposed)
+                      and f"Master loses power ({exposed})" in answer.text, answer.text)
 
 
 if __name__ == "__main__":

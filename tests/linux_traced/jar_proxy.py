@@ -49,7 +49,8 @@ def separate_proxy(session):
         session.check("all messages arrive", metrics["undelivered"] == 0 < each["deliveries"]["delivered"])
         line = each["health"]["first_exception"]
         session.check("the first new exception follows the fault",
-                      "Exception" in line and float(line.split()[0]) * 1e9 >= each["faults"][0]["began_ns"], line)
+                      "Exception" in line and float(line.split()[0]) * 1e9 >= each["faults"][0]["began_ns"],
+                      line)
 
 
 def local_proxy(session):
