@@ -185,7 +185,7 @@ Diagnosis of_late_delayed(const RunResult& run, std::int64_t late_ns) {
   if (stepped_a_clock(run)) {
     root = {};
   } else if (!held) {
-    root = {Cause::bare_fault, "they stayed unread long after the broker had released them"};
+    root = {Cause::bare_fault, "they stayed unread long after the broker had released them", false};
   } else if (stopped_a_master(run, late_ns / 2)) {
     root = {Cause::stopped_schedule,
             "only their group's master releases them, and it took no writes"};

@@ -312,14 +312,15 @@ constexpr MetricDef kMessages[] = {
      .source = sources::kAllSends,
      .name = "corruption",
      .description = "Messages with other bytes than were sent, log ranges that are not a record, "
-                    "and ConsumeQueue entries that lead to the wrong message.",
+                    "and ConsumeQueue entries that lead to the wrong message. In properties other "
+                    "than the key, only zero bytes or a wrong property checksum are noticed.",
      .value = field<&RunResult::loss, &LossReport::corrupt>,
      .needs = kStore},
     {.metric = Metric::torn_records,
      .source = sources::kAllSends,
      .name = "torn_records",
      .description = "The part of `corruption` that is records with an intact body and torn "
-                    "properties. An acknowledged one also counts as lost.",
+                    "properties. An acknowledged one also counts as lost if its key is gone.",
      .value = field<&RunResult::loss, &LossReport::torn>,
      .needs = kStore},
     {.metric = Metric::phantoms,
@@ -681,7 +682,8 @@ constexpr MetricDef kOutages[] = {
      .source = sources::kSendsSinceFault,
      .name = "rto.client",
      .description = "The longest time, since the first fault, from a send that was not "
-                    "acknowledged in time to the first SEND_OK of a later send to the same topic.",
+                    "acknowledged in time to the first SEND_OK of a later send to the same topic. "
+                    "Sends through a proxy and direct sends are measured apart.",
      .value = field<&RunResult::rto, &RtoReport::client_ns>,
      .unit = Unit::time_or_never,
      .needs = kOutage,

@@ -74,13 +74,16 @@ void count_copies(const History& history, const FinalStore& store, FoundList& fi
   for (const StoredCopy& copy : store.copies) {
     ++index;
     const bool sent = was_sent(copy, history, buffer);
-    if (!sent && copy.torn_properties) {
+    // If its key has survived, a consumer still gets the message, so it is not lost.
+    if (copy.torn_properties && (!sent || copy.intact)) {
       ++report.torn;
       add_damage(store.log_named(copy.group) + " at " + std::to_string(copy.physical_offset) +
                      ": a record has torn properties, which the body checksum does not cover",
                  report);
-    } else if (!sent) {
-      if (!copy.key_known || copy.key < kFirstProbeKey) ++report.phantoms;
+    }
+    if (!sent) {
+      if (!copy.torn_properties && (!copy.key_known || copy.key < kFirstProbeKey))
+        ++report.phantoms;
     } else {
       Found found = findings.of(copy.key);
       count_copy(store, copy, index, found, report);

@@ -23,12 +23,15 @@ bool cut_short(const History& history, const SendTimes& send) {
          send.abandoned_ns - send.invoked_ns <= history.timeout_ns(send);
 }
 
-// Returns for each producer the first one with the same topic.
+// Returns for each producer the first one with the same topic and the same way to it. A direct send
+// does not show that a proxy works.
 std::vector<std::uint32_t> topic_numbers(const History& history) {
-  std::map<std::string_view, std::uint32_t> first;
+  std::map<std::pair<std::string_view, bool>, std::uint32_t> first;
   std::vector<std::uint32_t> numbers(history.producers.size());
   for (std::uint32_t i = 0; i < numbers.size(); ++i)
-    numbers[i] = first.try_emplace(history.producers[i].topic, i).first->second;
+    numbers[i] =
+        first.try_emplace({history.producers[i].topic, history.producers[i].through_proxy}, i)
+            .first->second;
   return numbers;
 }
 

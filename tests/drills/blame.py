@@ -214,6 +214,27 @@ def unrelated_facts(session):
                   stages["operator_delay"] == 28 * SECOND, str(stages))
 
 
+def shares_of_a_loss(session):
+    kill = at(1, {"do": "process.kill", "on": "a", "for": "1 s"})
+    off = at(14, {"do": "host.power-loss", "on": "a", "for": "1 s"})
+    scenario = drill(kill, off, producer={"rate": 50}, conf={"a": {"transientStorePoolEnable": True}})
+    answer = Answer(session, scenario)
+    session.check("two faults that each lose messages are both blamed",
+                  answer.blame("loss") == ([0, 1], True) and "each of which adds" in answer.text, answer.text)
+
+
+def torn_properties(session):
+    """A record ends with its properties, and its key comes early in them."""
+    record_bytes = Answer(session, drill(producer={"messages": 1})).run["brokers"][0]["putMessageSizeTotal"]
+    for back, size in ((20, 1), (60, 40)):
+        zeros = {"do": "fs.corrupt", "on": "a", "file": "/store/commitlog/00000000000000000000",
+                 "damage": "zeros", "offset": f"{record_bytes - back} B", "size": f"{size} B"}
+        run = Answer(session, drill(at(1, zeros))).run
+        session.check(f"{size} zeros after a record's key are corruption, and no loss",
+                      run["metrics"]["torn_records"] == 1 and run["verdict"] == "safety"
+                      and run["metrics"]["acked_loss"] == 0, str(run["metrics"]))
+
+
 def costly_changes(session):
     answer = Answer(session, drill(at(1, {"do": "host.destroy", "on": "a"}), brokers={"a": {}, "b": {}}))
     session.check("a store that cannot be read does not hide a fix of the client",
@@ -260,4 +281,5 @@ def neighbours(session):
 
 if __name__ == "__main__":
     sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
-                  overlapping_faults, unrelated_facts, costly_changes, upgrade, neighbours))
+                  overlapping_faults, unrelated_facts, shares_of_a_loss, torn_properties, costly_changes,
+                  upgrade, neighbours))

@@ -266,6 +266,22 @@ def direct_outage(session):
     session.check("it waits for its route", max(stages, key=stages.get) == "route_refresh", str(stages))
 
 
+def hidden_outage(session):
+    """A direct producer of the same topic does not hide that the proxy was down."""
+    file = drill(
+        session,
+        {"do": "process.kill", "on": "proxy-1", "for": "8 s"},
+        clients="rocketmq",
+        topology=ROUTED | {"proxies": {}},
+        conf={"a": SMALL},
+        load={"producers": {"p": {"client": "grpc", "rate": "5/s"}, "d": {"rate": "5/s"}}},
+        phases={"warm": "2 s", "hold": "40 s"},
+        expectations=["rto < 5 s"],
+    )
+    (result,) = run(session, "the limit is exceeded", [file], 1)
+    session.check("by the proxy's outage", result["metrics"]["rto.client"] > 8e9, str(result["metrics"]))
+
+
 def proxy_on_linux(session):
     done = session.run("run", "rocketmq/proxy-restart", "--world", "rocketmq", "--seed", 1, "--json")
     for cell in json.loads(done.stdout)["cells"]:
@@ -380,6 +396,7 @@ if __name__ == "__main__":
             lost_proxy,
             proxy_outages,
             direct_outage,
+            hidden_outage,
             cut_off_group,
             silent_group,
             dropped_acks,

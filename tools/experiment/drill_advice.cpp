@@ -156,7 +156,7 @@ std::string needed_in_words(const RunResult& run, const reports::Blame& blame) {
   const reports::FaultIndices faults = blame.faults();
   if (blame.proof == none) return "";
   if (faults.empty()) return "Messages are also lost without any fault.";
-  if (blame.proof == any_set)
+  if (blame.proof == any_set || (blame.proof == adds && faults.size() > 1))
     return fmt::format("Messages are lost with {}.", blame_text(blame, run));
   const auto is_step = [&run](std::size_t i) { return !run.faults[i].breaks; };
   if (blame.proof == first_set || std::ranges::any_of(faults, is_step))
@@ -201,14 +201,19 @@ void keep_advice(reports::Advice advice, scenarios::Adviser& adviser, const Cell
   const RunResult& run = worst_loss(worst);
   // Fewer faults can lose messages in another way, which does not explain this loss.
   const auto counts = losses_by_fault(run);
-  const auto most = std::ranges::max_element(counts, {}, [](auto& each) { return each.second; });
-  const auto loses = [](const RunResult& other) { return other.loss.lost.empty() ? 0 : 1; };
+  // The size of a loss varies with the timing, so this counts the kinds of fault that have a share.
+  const auto loses = [&](const RunResult& other) {
+    const std::int64_t same = std::ranges::count_if(
+        losses_by_fault(other), [&](const auto& each) { return counts.contains(each.first); });
+    return same > 0 || other.loss.lost.empty() ? same : std::ssize(counts);
+  };
   const auto has_other_cause = [&](const RunResult& other) {
-    return most == counts.end() || !losses_by_fault(other).contains(most->first);
+    return std::ranges::none_of(losses_by_fault(other),
+                                [&](const auto& each) { return counts.contains(each.first); });
   };
   reports::Trials trials{.cell = reports::text_of(worst.id), .seed = run.seed};
   // The copies of a lost message show whether the only fault has removed them.
-  const bool is_traced = most != counts.end() && !most->first.empty();
+  const bool is_traced = !counts.contains("");
   trials.blame = repeats.blame(worst, run, {loses, is_traced, has_other_cause}, true);
   advice.needed_faults = needed_in_words(run, trials.blame);
   for (const Observation& seen :

@@ -34,6 +34,8 @@ reports::StoredCopy copy_of(const DecodedRecord& record, std::int64_t at, QueueN
     copy.key = *key;
     copy.key_known = true;
     copy.attempt = 0;
+    // A user's own properties can contain zero bytes.
+    copy.torn_properties = other;
     copy.intact = record.body_checksum_right && !other;
   }
   if (record.has_queue_entry) copy.queue = names.index_of(record.topic, record.queue_id);
