@@ -190,9 +190,12 @@ void count_awaited(const AwaitedFacts& facts, DeferredReport& report) {
     if (!part || !part->lateness_ns || due_ns >= facts.load_end_ns) return;
     note_lateness(part->lateness_ns, facts.load_end_ns - due_ns);
     ++part->awaited.count;
+    // A fault or a restart can put the next check off until a whole period after it.
+    const std::int64_t calm_ns = facts.rules.judged_ns - facts.rules.calm_ms * kNsPerBrokerTick;
+    const std::int64_t put_off_ns = std::max<std::int64_t>(calm_ns - due_ns, 0);
     part->awaited.lateness_bound_ns =
         std::max(part->awaited.lateness_bound_ns,
-                 is_usual ? facts.rules.check_ms * kNsPerBrokerTick : kOpenEndedNs);
+                 is_usual ? put_off_ns + facts.rules.check_ms * kNsPerBrokerTick : kOpenEndedNs);
   };
   // Every load can end with transactions that wait for their next check. They are usual unless
   // they have waited longer than a check takes, and longer than any delivered one.

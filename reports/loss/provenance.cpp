@@ -284,9 +284,18 @@ std::string when(std::int64_t time_ns, std::int64_t fault_ns) {
          " the fault";
 }
 
-std::string describe(const RunResult& run, const CopyHistory& copy) {
+// Returns the time of the last fault that took a copy, or else that of the longest outage.
+std::int64_t time_of_its_fault(const RunResult& run, const LostMessage& message) {
+  std::int32_t taker = message.last_copy_fault;
+  for (const CopyHistory& copy : message.histories) {
+    if (taker < 0) taker = copy.fault;
+  }
+  if (taker >= 0 && run.faults.at(taker).breaks) return run.faults[taker].began_ns;
+  return run.fault() == nullptr ? 0 : run.fault()->began_ns;
+}
+
+std::string describe(const RunResult& run, const CopyHistory& copy, std::int64_t fault_ns) {
   if (copy.end == CopyEnd::not_received) return " never received it";
-  const std::int64_t fault_ns = run.fault() == nullptr ? 0 : run.fault()->began_ns;
   std::string text = " had it from " + when(copy.appended_ns, fault_ns);
   const bool lie = copy.end == CopyEnd::disk_cache_lost;
   const std::string flushed = lie ? ", reported as flushed " : ", flushed ";
@@ -355,7 +364,7 @@ std::string describe_copies(const RunResult& run, const LostMessage& message) {
   for (std::size_t i = 0; i < message.histories.size() && i < run.replicas.size(); ++i) {
     if (run.replicas[i].group != message.group) continue;
     text += (text.empty() ? "" : "; ") + run.replicas[i].broker;
-    text += describe(run, message.histories[i]);
+    text += describe(run, message.histories[i], time_of_its_fault(run, message));
   }
   return text;
 }

@@ -112,6 +112,8 @@ void add_cause_of_outage(const std::vector<const CellResult*>& cells, Brief& bri
   // The stages describe the topic. They explain nothing if other groups kept it writable.
   const bool stayed_writable = !summarise_groups(**longest).empty() &&
                                writes_down(summarise(**longest)).median < 1'000'000'000;
+  // Among different faults, a wait can come from one that did not matter.
+  if (std::ranges::any_of((*longest)->runs, has_mixed_outage)) text.clear();
   if (!stage.empty() && !stayed_writable)
     text = outage_cause_in_words(**longest, stage, brief) + (text.empty() ? "" : "; ") + text;
   if (!text.empty())

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "reports/diagnosis/blame.hpp"
 #include "reports/diagnosis/broker_waits.hpp"
 #include "reports/loss/explain.hpp"
 #include "reports/record/numbers.hpp"
@@ -38,7 +39,7 @@ bool has_remedy_to_show(const Explanation& each) {
 
 // With several faults, a wait can be the effect of one that did no harm.
 bool is_worth_telling(const WaitFact& wait, const RunResult& run) {
-  return run.faults.size() < 2 || can_explain_outage(wait, run);
+  return run.faults.size() < 2 || (can_explain_outage(wait, run) && !has_mixed_outage(run));
 }
 
 // A cell without a loss says why its messages survived.
@@ -83,8 +84,9 @@ std::string change_in_full(const DrillResult& result, const Brief& brief) {
   std::erase(parts, "");
   const std::string changes = fmt::format("{}", fmt::join(parts, " "));
   if (is_needed && parts.empty())
-    return result.trials.empty() && !result.advice ? "not searched; drydock why does that."
-                                                   : "none is known";
+    return result.trials.empty() && !result.advice && !result.facts.world_row().cheap
+               ? "not searched; drydock why does that."
+               : "none is known";
   if (is_needed) return changes;
   const bool is_clear = brief.judgement.status == Status::pass && !brief.judgement.qualified();
   return (is_clear ? "no change is needed"

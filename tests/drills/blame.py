@@ -221,6 +221,11 @@ def shares_of_a_loss(session):
     answer = Answer(session, scenario)
     session.check("two faults that each lose messages are both blamed",
                   answer.blame("loss") == ([0, 1], True) and "each of which adds" in answer.text, answer.text)
+    pair = {"a": {}, "b": {"role": "slave"}}
+    for other in ({"do": "net.reset", "on": "b"}, {"do": "clock.drift", "on": "client-host", "ppm": 50}):
+        answer = Answer(session, drill(at(1, other), off, brokers=pair, producer={"rate": 50}))
+        session.check(f"{other['do']} is not blamed for the loss of a page cache",
+                      answer.blame("loss") == ([1], True), answer.text)
 
 
 def torn_properties(session):
@@ -233,6 +238,19 @@ def torn_properties(session):
         session.check(f"{size} zeros after a record's key are corruption, and no loss",
                       run["metrics"]["torn_records"] == 1 and run["verdict"] == "safety"
                       and run["metrics"]["acked_loss"] == 0, str(run["metrics"]))
+
+
+def postponed_checks(session):
+    """A restart begins a new period of 30 s, so waiting transactions can get later than 36 s."""
+    scenario = drill(at(12, {"do": "process.kill", "on": "a", "for": "3 s"}),
+                     producer={"transaction": {"unknown": "30%"}}, expect=["transaction.lateness < 38 s"])
+    scenario["load"]["consumers"] = {"c": {}}
+    verdicts = []
+    for hold in ("5 s", "60 s"):
+        scenario["phases"] |= {"hold": hold, "heal": "1 s"}
+        verdicts.append(Answer(session, scenario).result["cells"][0]["verdict"])
+    session.check("a short run does not pass the limit that a longer one breaks",
+                  verdicts == ["inconclusive", "slo"], str(verdicts))
 
 
 def costly_changes(session):
@@ -282,4 +300,4 @@ def neighbours(session):
 if __name__ == "__main__":
     sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
                   overlapping_faults, unrelated_facts, shares_of_a_loss, torn_properties, costly_changes,
-                  upgrade, neighbours))
+                  postponed_checks, upgrade, neighbours))

@@ -33,6 +33,7 @@ TEST(CauseTable, ARunWithoutFactsSupportsNoCause) {
 
 TEST(CauseTable, AnUntracedLossIsUnknownUntilTheLogShowsDamage) {
   reports::RunResult run;
+  run.scope.lacks.insert(reports::DrillPart::shared_disk);
   run.replicas.emplace_back().read = true;
   run.loss.lost.emplace_back();
   EXPECT_TRUE(harm_causes_of(run).contains(Cause::unknown));

@@ -168,11 +168,15 @@ std::string needed_in_words(const RunResult& run, const reports::Blame& blame) {
                      faults_text(faults, run));
 }
 
-// Counts the lost messages by the fault that took their last copy, or by "" if no fault did.
+// Counts the lost messages by the fault that took their master's copy, or by "" if no fault did.
+// Whether a slave still had a copy is a matter of chance.
 std::map<std::string, std::int64_t> losses_by_fault(const RunResult& run) {
   std::map<std::string, std::int64_t> counts;
   for (const reports::LostMessage& message : run.loss.lost) {
-    const auto fault = static_cast<std::size_t>(message.last_copy_fault);
+    const std::size_t master = master_at(run, message.group, message.acked_ns).value_or(SIZE_MAX);
+    const auto fault =
+        static_cast<std::size_t>(master < message.histories.size() ? message.histories[master].fault
+                                                                   : message.last_copy_fault);
     ++counts[fault < run.faults.size() ? run.faults[fault].kind : ""];
   }
   return counts;

@@ -26,7 +26,7 @@ std::vector<Remedies> client_proposals_for(const Problem& problem) {
         problem.cause == broker_busy || problem.cause == disk_full))
     return {};
   const ProducerSpec& producer = problem.drill.producers.front();
-  // Each proposal adds one setting to the one before it.
+  // Each proposal adds one setting to the one before it, so those without a cost come first.
   std::vector<Remedies> all;
   const auto add = [&all](bool lacks, Remedy remedy) {
     if (!lacks) return;
@@ -34,11 +34,11 @@ std::vector<Remedies> client_proposals_for(const Problem& problem) {
     all.back().push_back(std::move(remedy));
   };
   add(producer.retries == 0, producer_setting("retries", "2", "retryTimesWhenSendFailed=2"));
+  add(!producer.latency_fault_tolerance,
+      producer_setting("latency_fault_tolerance", "true", "sendLatencyFaultEnable=true"));
   add(not_stored && !producer.retry_not_stored,
       producer_setting("retry_not_stored", "true", "retryAnotherBrokerWhenNotStoreOK=true",
                        "Both groups then store such a message, so consumers must be idempotent."));
-  add(!producer.latency_fault_tolerance,
-      producer_setting("latency_fault_tolerance", "true", "sendLatencyFaultEnable=true"));
   const std::int64_t attempt_ms = producer.timeout.count_ms() / 6;
   add(!producer.attempt_timeout && attempt_ms > 0,
       producer_setting("attempt_timeout", fmt::format(R"("{} ms")", attempt_ms),
