@@ -427,9 +427,9 @@ std::string Diagnosis::text(const Blame& blame, const RunResult& run) const {
   // A recorded reason is the effect of one of the faults that add to the symptom.
   const bool is_partial = blame.proof == Blame::Proof::adds && blame.faults().size() > 1 &&
                           root.cause != Cause::retries;
-  const std::string text =
-      root.text.empty() ? what
-                        : what + (is_partial ? ", partly because " : ", because ") + root.text;
+  std::string text = root.text.empty()
+                         ? what
+                         : what + (is_partial ? ", partly because " : ", because ") + root.text;
   if (faults.empty() && root.cause == Cause::unknown && root.text.empty()) {
     const std::string company = is_tested ? "" : faults_text(suspects, run);
     return text + (company.empty() ? "" : " in a run with " + company) + "; the cause is unknown";

@@ -82,7 +82,7 @@ std::string change_in_full(const DrillResult& result, const Brief& brief) {
       parts.push_back(each.remedy());
   }
   std::erase(parts, "");
-  const std::string changes = fmt::format("{}", fmt::join(parts, " "));
+  std::string changes = fmt::format("{}", fmt::join(parts, " "));
   if (is_needed && parts.empty())
     return result.trials.empty() && !result.advice && !result.facts.world_row().cheap
                ? "not searched; drydock why does that."
