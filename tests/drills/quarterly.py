@@ -230,11 +230,11 @@ def explanations(session: Session) -> None:
         "Writes did not resume, so only the loss was checked" in report,
         report,
     )
-    advice = (session.folder / "out/replica-lag/summary.md").read_text()
+    findings = read(session, "out/replica-lag/result.json")["findings"]
     session.check(
         "the advice for skips names no setting that is already made",
-        "No setting prevents all skips" in advice and "Use SYNC" not in advice,
-        advice,
+        [each["fix"] for each in findings if each["symptom"] == "skipped"] == [None],
+        str(findings),
     )
     retried = runs_of(read(session, "out/replica-lag/result.json"))[0]
     once = first_run(
