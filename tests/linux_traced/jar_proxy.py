@@ -205,7 +205,7 @@ def proxy_outages(session):
         diagnoses = json.loads((session.folder / "out/result.json").read_text())["diagnoses"]
         (outage,) = (each for each in diagnoses if each["symptom"] == "outage")
         session.check(
-            "no single error explains it", outage["text"].endswith(f"of {fault['do']} on a"), str(outage)
+            "no single error explains it", outage["text"].endswith(f"s after {fault['do']} on a"), str(outage)
         )
         session.check("no message was too large", "message-too-large" not in str(diagnoses), str(diagnoses))
 
