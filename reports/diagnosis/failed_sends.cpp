@@ -189,9 +189,10 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
     return cause_of_missing_copy(sends, run);
   }
   if (status == "flush-disk-timeout") return cause_of_waiting(Cause::slow_disk, sends, run);
-  // A slave rejects a send with the same code as a busy master.
-  if (status == "system-busy" && run.failover && !run.failover->elections.empty() &&
-      !preceded_faults(sends, run) && wait_during(sends, run).empty()) {
+  // In most releases, a slave rejects a send with the same code as a busy master.
+  const bool met_slave = sends.remark.contains("a slave stores no messages");
+  if ((met_slave || (status == "system-busy" && wait_during(sends, run).empty())) && run.failover &&
+      !run.failover->elections.empty() && !preceded_faults(sends, run)) {
     // Clients ask for their routes every 30 s. Only RocketMQ's own master can refuse sends for
     // good.
     const Election& last = run.failover->elections.back();
@@ -208,6 +209,7 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
                                  route_of(sends) + " was never renewed"
                            : route_of(sends) + " still named a former master"};
   }
+  if (met_slave) return {Cause::bare_fault, "the broker that got the sends was no master"};
   const auto is_earlier_demotion = [&sends](const FaultFact& fault) {
     return fault.kind == "operator.demote" && fault.began_ns >= 0 &&
            fault.began_ns <= sends.first_ns;

@@ -53,7 +53,7 @@ def removals(session):
         answer = Answer(session, drill(*plan))
         session.check(f"the fault at place {i} slows sends, and the other is not blamed",
                       answer.blame("latency") == ([i], True), answer.text)
-    answer = Answer(session, drill(at(1, pause), at(5, HARMLESS)), "--json")
+    answer = Answer(session, drill(at(1, pause), at(5, HARMLESS)), "--quiet")
     session.check("without an experiment, both are listed as untested",
                   answer.blame("latency") == ([0, 1], False), str(answer.found))
     answer = Answer(session, drill(at(1, pause), at(8, pause)))

@@ -9,7 +9,7 @@ namespace drydock::cli {
 
 bool wants_advice(const RunOptions& options) {
   if (!options.world->cheap) return false;
-  if (!options.experiment.scenario.empty()) return !options.json && !options.quiet;
+  if (!options.experiment.scenario.empty()) return !options.quiet;
   return !options.quiet || options.out || options.junit || options.fix_out || options.confirm;
 }
 

@@ -175,14 +175,11 @@ bool has_sign(JarFinding& finding, const scenarios::DefectSign& sign, const repo
   return true;
 }
 
-JarFindings with_defects(JarFindings findings, const scenarios::Drill& drill,
+JarFindings with_defects(JarFindings findings, const scenarios::Cell& cell,
                          const reports::RunResult& run, const LogLines& log) {
-  if (findings.empty()) return findings;
-  const std::vector<reports::KnownDefect> exposed =
-      make_experiment(drill, {}, {}, {.whole_cluster = true}).facts.defects;
   for (JarFinding& finding : findings) {
     for (const scenarios::DefectRow& row : scenarios::defect_table()) {
-      if (std::ranges::count(exposed, row.id, &reports::KnownDefect::id) == 0) continue;
+      if (!std::ranges::contains(cell.possible_defects, row.id)) continue;
       for (const scenarios::DefectSign& sign : row.signs) {
         if (finding.defect == nullptr && has_sign(finding, sign, run, log)) finding.defect = &row;
       }
@@ -197,7 +194,7 @@ std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
                                     const reports::RunResult& run, const LogLines& log) {
   if (run.failed_checks.empty() || !run.has_figures()) return {};
   return with_defects(symptoms_of(run, experiment.drill, experiment.cells.front()),
-                      experiment.drill, run, log);
+                      experiment.cells.front(), run, log);
 }
 
 std::optional<reports::MatchingDefect> matching_defect(const scenarios::Experiment& experiment,
@@ -210,7 +207,7 @@ std::optional<reports::MatchingDefect> matching_defect(const scenarios::Experime
     const auto run = std::ranges::find(cell->runs, cell->verdict, &reports::RunResult::verdict);
     if (drill.brokers.empty() || run == cell->runs.end() || !run->has_figures()) continue;
     for (const JarFinding& finding :
-         with_defects(symptoms_of(*run, drill, own), drill, *run, run->health.sign_lines)) {
+         with_defects(symptoms_of(*run, drill, own), own, *run, run->health.sign_lines)) {
       const scenarios::DefectRow* const defect = finding.defect;
       if (defect != nullptr && (defect->simulated || experiment.world().rocketmq))
         return reports::MatchingDefect{defect->id, defect->text, reports::text_of(cell->id),

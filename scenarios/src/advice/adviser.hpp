@@ -157,6 +157,9 @@ std::vector<Remedies> all_proposals_for(const Problem& problem);
 std::vector<Remedies> alternatives_for(const Problem& problem);
 // If a change upgrades the cluster, this adds the settings against the new release's known losses.
 Remedies with_remedies_of_release(Remedies change, const Drill& drill);
+Remedies upgrade_to(RocketMqRelease release, const Drill& drill);
+// Returns the last release of the cluster's own line and the newest one, if they are later.
+std::set<RocketMqRelease> later_releases(const Drill& drill);
 // Adds the settings that prevent other harm than a loss.
 Propose with_preventions(Propose propose);
 Propose without_hosts(Propose propose);

@@ -232,6 +232,11 @@ std::vector<Remedies> all_proposals_for(const Problem& problem) {
   offer(!master.ha.is_elected() && copies > 2 && master.ha.in_sync_replicas < copies,
         "inSyncReplicas", std::to_string(copies));
   offer(!store.check_crc_on_recover, "checkCRCOnRecover", "true");
+  // The switches come last, because they need a change in RocketMQ's code.
+  for (const RocketMqRelease release : later_releases(problem.drill)) {
+    Remedies upgrade = upgrade_to(release, problem.drill);
+    if (!std::ranges::contains(all, upgrade)) all.push_back(std::move(upgrade));
+  }
   for (int i = 0; i < static_cast<int>(BehaviourSwitch::count_); ++i) {
     const auto which = static_cast<BehaviourSwitch>(i);
     if (store.behaviour.hardened(which) || is_withdrawn(which)) continue;
@@ -254,6 +259,20 @@ Remedies with_remedies_of_release(Remedies change, const Drill& drill) {
       change.push_back(setting(key, value));
   }
   return change;
+}
+
+Remedies upgrade_to(RocketMqRelease release, const Drill& drill) {
+  return with_remedies_of_release({{Remedy::Of::release, "", std::string(version_of(release))}},
+                                  drill);
+}
+
+std::set<RocketMqRelease> later_releases(const Drill& drill) {
+  const RocketMqRelease own = behaviour_in(drill).release();
+  const std::string_view version = version_of(own);
+  std::set<RocketMqRelease> later = {
+      release_named(version.substr(0, version.rfind('.'))).value_or(own), kNewestRelease};
+  later.erase(own);
+  return later;
 }
 
 Propose with_preventions(Propose propose) {

@@ -31,21 +31,6 @@ Entries entries_to_probe(const Observations& all) {
   return entries;
 }
 
-Remedies upgrade_to(RocketMqRelease release, const Observations& present) {
-  return with_remedies_of_release({{Remedy::Of::release, "", std::string(version_of(release))}},
-                                  present.front().experiment->drill);
-}
-
-// Returns the last release of the cluster's own line and the newest one, if they are later.
-std::set<RocketMqRelease> later_releases(const Observations& all) {
-  const RocketMqRelease own = behaviour_in(all.front().experiment->drill).release();
-  const std::string_view version = version_of(own);
-  std::set<RocketMqRelease> later = {
-      release_named(version.substr(0, version.rfind('.'))).value_or(own), kNewestRelease};
-  later.erase(own);
-  return later;
-}
-
 // Returns the id of the known defect behind a cause, or "" if this cluster has none.
 std::string defect_behind(Cause cause, const Observations& all) {
   using enum Cause;
@@ -103,11 +88,13 @@ std::vector<Remedies> Adviser::stronger_forms(Remedies change, const Propose& pr
     return each;
   };
   if (probe(change).empty()) return {};
-  const std::set<RocketMqRelease> releases = later_releases(probe(change));
+  const std::set<RocketMqRelease> releases =
+      later_releases(probe(change).front().experiment->drill);
   std::vector<Remedies> forms = {improved(std::move(change))};
   for (const RocketMqRelease release : releases) {
     if (std::ranges::none_of(probe(forms.back()), is_flawed)) break;
-    Remedies next = improved(merged(forms.back(), upgrade_to(release, before_)));
+    Remedies next =
+        improved(merged(forms.back(), upgrade_to(release, before_.front().experiment->drill)));
     if (score_of(probe(next), Goal::strength) < score_of(probe(forms.back()), Goal::strength))
       forms.push_back(std::move(next));
   }
@@ -118,7 +105,8 @@ std::vector<Remedies> Adviser::stronger_forms(Remedies change, const Propose& pr
 std::vector<Remedies> Adviser::moves_from(const std::vector<Remedies>& bases,
                                           const Propose& alternatives) {
   std::vector<Remedies> moves;
-  for (const Remedies& upgrade : {Remedies(), upgrade_to(kNewestRelease, before_)}) {
+  for (const Remedies& upgrade :
+       {Remedies(), upgrade_to(kNewestRelease, before_.front().experiment->drill)}) {
     for (const Remedies& step :
          proposed(under(upgrade, SeedChoice::fresh, {before_.front().entry}), alternatives)) {
       const auto has_it = [&step](const Remedies& each) {

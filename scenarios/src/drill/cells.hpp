@@ -57,6 +57,8 @@ struct Cell {
   std::vector<reports::Expectation> expectations;
   std::shared_ptr<const Drill> variant;  // What places of the scenario are in it; null: as written.
   reports::CellTerms terms = {};
+  // The ids of all known defects that its brokers can have, with any kind of message.
+  std::vector<std::string_view> possible_defects = {};
 };
 
 // A drill with a user's configuration: everything that a run needs but its seed.

@@ -228,8 +228,18 @@ void report_defects(const std::vector<BrokerFile>& files, const Settings& settin
   for (const DefectRow& row : defect_table()) {
     if (found.contains(row.id)) add_defect(row, experiment.facts);
   }
-  for (const Cell& cell : experiment.cells)
-    add_risks_of_consumers(drill_of(experiment, cell), experiment.facts);
+  for (Cell& cell : experiment.cells) {
+    const Drill& drill = drill_of(experiment, cell);
+    add_risks_of_consumers(drill, experiment.facts);
+    const std::vector<ExposedBroker> brokers =
+        exposed_brokers(drill, cell, files, settings, {.whole_cluster = true});
+    for (const DefectRow& row : defect_table()) {
+      const auto has_it = [&row](const ExposedBroker& each) {
+        return each.has(row, each.behaviour);
+      };
+      if (std::ranges::any_of(brokers, has_it)) cell.possible_defects.emplace_back(row.id);
+    }
+  }
   if (scope.whole_cluster && !found.empty() && !experiment.facts.hardened)
     experiment.facts.upgrade = best_upgrade(brokers_of(experiment.cells.front()));
 }
