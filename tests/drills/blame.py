@@ -145,6 +145,10 @@ def known_defects(session):
         scenario = drill(*plan, rocketmq=release, conf={"a": {"mappedFileSizeCommitLog": 1048576}})
         found = Answer(session, scenario).result.get("matching_defect", {}).get("id")
         session.check(f"an empty last file matches {defect} on {release}", found == defect, str(found))
+    (session.folder / "b.conf").write_text("mappedFileSizeCommitLog=1048576\n")
+    found = Answer(session, drill(*plan), "--conf", "b.conf", "--rocketmq", "5.1.1").result
+    session.check("so it does with the user's file and release",
+                  found["matching_defect"]["id"] == "empty-last-file", str(found["matching_defect"]))
 
 
 def artefacts(session):
@@ -277,6 +281,15 @@ def upgrade(session):
                                    for fix in upgrades), answer.text)
 
 
+def fixed_by_a_release(session):
+    """RocketMQ has fixed both losses: apache/rocketmq#9249 in 5.3.3, and #7689 in 5.2.0."""
+    for name in ("releases/delayed-full-disk", "releases/reused-offsets"):
+        done = session.run("why", name, "--seed", "1")
+        best = " ".join(done.stdout.split("best change")[1].split("confidence")[0].split())
+        session.check(f"why offers a release for {name}, and no switch of the model",
+                      "RocketMQ 5." in best and "hardened" not in best, done.stdout)
+
+
 def neighbours(session):
     """Two groups share a host, and only one of them can lose messages in a power loss."""
     for safe, exposed in ("ab", "ba"):
@@ -300,4 +313,4 @@ def neighbours(session):
 if __name__ == "__main__":
     sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
                   overlapping_faults, unrelated_facts, shares_of_a_loss, torn_properties, costly_changes,
-                  postponed_checks, upgrade, neighbours))
+                  postponed_checks, upgrade, fixed_by_a_release, neighbours))

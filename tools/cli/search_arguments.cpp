@@ -237,7 +237,8 @@ void add_why(CLI::App& app, Chosen& chosen) {
   add_recorded_home(*command, options->home);
   add_pool(*command, options->pool);
   command->footer(
-      "Drydock repeats the runs with one safer broker.conf setting or one hardened behaviour at a "
+      "Drydock repeats the runs with one safer broker.conf setting, later release or hardened "
+      "behaviour at a "
       "time. It then reports a minimal set of changes with which nothing is lost. If nothing is "
       "lost, it tries remedies for the other symptoms, such as failed sends.\n"
       "Exit status: 0 if every run passes or a change helps; 1 if no change prevents a loss; 4 if "

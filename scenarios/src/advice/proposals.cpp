@@ -232,9 +232,10 @@ std::vector<Remedies> all_proposals_for(const Problem& problem) {
   offer(!master.ha.is_elected() && copies > 2 && master.ha.in_sync_replicas < copies,
         "inSyncReplicas", std::to_string(copies));
   offer(!store.check_crc_on_recover, "checkCRCOnRecover", "true");
+  all = possible_in_release(std::move(all), problem);
   // The switches come last, because they need a change in RocketMQ's code.
   for (const RocketMqRelease release : later_releases(problem.drill)) {
-    Remedies upgrade = upgrade_to(release, problem.drill);
+    Remedies upgrade = merged({}, upgrade_to(release, problem.drill));
     if (!std::ranges::contains(all, upgrade)) all.push_back(std::move(upgrade));
   }
   for (int i = 0; i < static_cast<int>(BehaviourSwitch::count_); ++i) {
@@ -242,7 +243,7 @@ std::vector<Remedies> all_proposals_for(const Problem& problem) {
     if (store.behaviour.hardened(which) || is_withdrawn(which)) continue;
     all.push_back({{Remedy::Of::behaviour, std::string(name_of(which)), "hardened"}});
   }
-  return possible_in_release(std::move(all), problem);
+  return all;
 }
 
 Remedies with_remedies_of_release(Remedies change, const Drill& drill) {
