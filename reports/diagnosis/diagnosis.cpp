@@ -130,6 +130,10 @@ RootCause cause_of_slow_sends(const RunResult& run, std::int64_t slow_ns = 0) {
   });
   if (has_other_delay && any_fault(suspects, run, hits_storage)) return {};
   const std::int64_t p99_ns = amount_of(Symptom::latency, run);
+  // One very long wait can hold up too few sends for the p99, which then comes from another fault.
+  if (slow_ns == 0 && suspects.size() > 1 &&
+      !longest_broker_wait(run, {.longest_ns = 10 * p99_ns}).empty())
+    return {};
   const std::string wait = longest_broker_wait(
       run,
       {.longest_ns = has_other_delay ? p99_ns - p99_ns / 10 : p99_ns / 4, .total_ns = slow_ns / 4});
@@ -371,6 +375,19 @@ Diagnosis of_redeliveries(const RunResult& run, std::int64_t count) {
   return diagnosis;
 }
 
+// The outage is left out, because it has a line of its own in the summary.
+bool breaks_expectation(Symptom symptom, const CellResult& cell) {
+  constexpr auto kSymptoms =
+      std::to_array<std::pair<Metric, Symptom>>({{Metric::send_failed, Symptom::failed_sends},
+                                                 {Metric::send_p99, Symptom::latency},
+                                                 {Metric::duplicates, Symptom::duplicates},
+                                                 {Metric::delivered_again, Symptom::redeliveries}});
+  return std::ranges::any_of(cell.expectations, [&](const ExpectationResult& each) {
+    return each.evaluated() && !each.holds &&
+           std::ranges::contains(kSymptoms, std::pair(each.expectation.metric, symptom));
+  });
+}
+
 }  // namespace
 
 std::optional<Diagnosis> diagnosis_of(Symptom symptom, const RunResult& run) {
@@ -473,8 +490,8 @@ bool outlasts_outage(std::int64_t length_ns, const RunResult& run) {
 
 bool was_only_slow(const RunResult& run) {
   const std::int64_t outage_ns = amount_of(Symptom::outage, run);
-  return outage_ns > 0 && run.health.sends_failed() == 0 && !run.sends.empty() &&
-         outage_ns / 2 <= run.sends.front().longest_ns &&
+  return outage_ns > 0 && run.health.sends_failed() == 0 &&
+         outage_ns / 2 <= run.health.degradation.slow_send_ns &&
          run.health.degradation.slow_ns / 3 >= outage_ns;
 }
 
@@ -520,6 +537,7 @@ std::vector<CellDiagnosis> diagnose(const DrillResult& result) {
     if (has_own && !is_own(cell)) continue;
     for (auto run = cell.runs.begin(); run != cell.runs.end(); ++run) {
       for (Diagnosis& diagnosis : diagnose(*run)) {
+        diagnosis.notable = diagnosis.notable || breaks_expectation(diagnosis.symptom, cell);
         const std::pair rank(diagnosis.notable, amount_of(diagnosis.symptom, *run));
         Worst& known = worst[diagnosis.symptom];
         if (known.cell == nullptr || rank > known.rank)

@@ -48,7 +48,8 @@ nlohmann::json health_json(const Health& health) {
             {"sends", health.degradation.sends},
             {"failed", health.degradation.failed},
             {"slow_ns", health.degradation.slow_ns},
-            {"slow_percent", health.degradation.slow_percent}}},
+            {"slow_percent", health.degradation.slow_percent},
+            {"slow_send_ns", health.degradation.slow_send_ns}}},
           {"consumer_wait",
            {{"consumer", wait.consumer},
             {"began_ns", wait.began_ns},
@@ -94,8 +95,9 @@ Health health_from(const nlohmann::json& json) {
                             wait->at("messages"), wait->at("unreadable_slave")};
   }
   if (const auto found = json.find("degradation"); found != json.end()) {
-    health.degradation = {found->at("failing_ns"), found->at("sends"), found->at("failed"),
-                          found->at("slow_ns"), found->at("slow_percent")};
+    health.degradation = {found->at("failing_ns"),   found->at("sends"),
+                          found->at("failed"),       found->at("slow_ns"),
+                          found->at("slow_percent"), found->value("slow_send_ns", std::int64_t{0})};
   }
   return health;
 }

@@ -37,6 +37,7 @@ void add_slow_time(const History& history, const BaselineReport& baseline, const
   struct Slot {
     std::int64_t acked = 0;
     bool held_up = false;
+    std::int64_t longest_ns = 0;  // Of the sends that began in it.
   };
   std::map<std::int64_t, Slot> slots;
   const auto slot_of = [&window](std::int64_t time_ns) {
@@ -48,17 +49,23 @@ void add_slow_time(const History& history, const BaselineReport& baseline, const
     const bool acked = send.outcome == SendOutcome::acked;
     if (acked) ++slots[slot_of(ended_ns)].acked;
     if (acked && ended_ns - send.invoked_ns <= 2 * baseline.latency_p99_ns) continue;
+    std::int64_t& longest_ns = slots[slot_of(send.invoked_ns)].longest_ns;
+    longest_ns = std::max(longest_ns, ended_ns - send.invoked_ns);
     for (std::int64_t i = slot_of(send.invoked_ns); i <= slot_of(ended_ns); ++i)
       slots[i].held_up = true;
   }
   const std::int64_t usual = baseline.window_acked * kRateSlotNs / baseline.window_ns;
   std::int64_t slow = 0;
   std::int64_t acked = 0;
+  std::vector<std::int64_t> longest;
   for (const auto& [i, slot] : slots) {
     if (i >= slot_of(window.load_end_ns) || !slot.held_up || slot.acked * 2 >= usual) continue;
     ++slow;
     acked += slot.acked;
+    if (slot.longest_ns > 0) longest.push_back(slot.longest_ns);
   }
+  std::ranges::sort(longest);
+  if (!longest.empty()) found.slow_send_ns = longest[(longest.size() - 1) / 2];
   found.slow_ns = slow * kRateSlotNs;
   if (slow > 0) found.slow_percent = acked * 100 / (slow * usual);
 }

@@ -161,6 +161,14 @@ def artefacts(session):
     answer = Answer(session, drill(at(0, delay), producer={"in_flight": 1}))
     session.check("nor is the gap between two slow sends",
                   "outage" not in answer.found and "slowdown" in answer.found, answer.text)
+    for pause_s, latency in ((20, "500 ms"), (8, "300 ms")):
+        plan = (at(0, {"do": "process.pause", "on": "a", "for": f"{pause_s} s"}),
+                at(25, delay | {"latency": latency, "for": "90 s"}))
+        scenario = drill(*plan, producer={"in_flight": 1, "timeout": "30 s"})
+        scenario["phases"]["hold"] = "100 s"
+        answer = Answer(session, scenario)
+        session.check(f"later slow sends do not hide a pause of {pause_s} s",
+                      "outage" in answer.found and answer.blame("outage")[0] == [0], answer.text)
     answer = Answer(session, drill(at(0, {"do": "process.pause", "on": "a", "for": "2 s"})))
     session.check("but a pause in which no send fails is one", "outage" in answer.found, answer.text)
     answer = Answer(session, drill(at(0, {"do": "host.destroy", "on": "a"}), demands="safety"))
@@ -218,6 +226,23 @@ def unrelated_facts(session):
                   stages["operator_delay"] == 28 * SECOND, str(stages))
 
 
+def slow_sends(session):
+    patient = {"flushDiskType": "SYNC_FLUSH", "syncFlushTimeout": 60000, "waitTimeMillsInSendQueue": 60000,
+               "osPageCacheBusyTimeOutMills": 60000}
+    plan = (at(1, {"do": "disk.hang", "on": "a", "for": "25 s"}),
+            at(27, {"do": "disk.slow", "on": "a", "for": "30 s", "factor": 5000}))
+    scenario = drill(*plan, producer={"rate": 40, "in_flight": 1, "timeout": "60 s"}, conf={"a": patient})
+    scenario["phases"]["hold"] = "60 s"
+    answer = Answer(session, scenario)
+    session.check("a single wait of 25 s does not explain a p99 of under 1 s",
+                  "waited up to 24" not in answer.found["latency"]["text"], answer.text)
+    pause = at(1, {"do": "process.pause", "on": "a", "for": "15 s"})
+    for expect, shown in ((["send.failed = 0"], True), ([], False)):
+        answer = Answer(session, drill(pause, expect=expect))
+        session.check(f"sends that fail in an outage are explained only if that breaks {expect}",
+                      (answer.found["failed-sends"]["text"] in answer.text) == shown, answer.text)
+
+
 def shares_of_a_loss(session):
     kill = at(1, {"do": "process.kill", "on": "a", "for": "1 s"})
     off = at(14, {"do": "host.power-loss", "on": "a", "for": "1 s"})
@@ -230,6 +255,53 @@ def shares_of_a_loss(session):
         answer = Answer(session, drill(at(1, other), off, brokers=pair, producer={"rate": 50}))
         session.check(f"{other['do']} is not blamed for the loss of a page cache",
                       answer.blame("loss") == ([1], True), answer.text)
+
+
+def sizes_of_a_loss(session):
+    fast = {"rate": 50}
+    off = {"do": "host.power-loss", "on": "a", "for": "1 s"}
+    for name, plan in (("two masters", (at(1, off), at(1, off | {"on": "b"}))),
+                       ("one master twice", (at(1, off), at(44, off)))):
+        brokers = {name: {} for name in {fault["on"] for fault in plan}}
+        answer = Answer(session, drill(*plan, brokers=dict(sorted(brokers.items())), producer=fast))
+        session.check(f"the power losses of {name} add up",
+                      answer.blame("loss") == ([0, 1], True)
+                      and "is enough" not in answer.text.split("Fix")[0], answer.text)
+    cut = at(1, {"do": "net.partition", "on": "b", "traffic": "replication", "for": "8 s"})
+    for end in (off, {"do": "process.kill", "on": "a"}, {"do": "host.destroy", "on": "a"}):
+        lasting = {} if end["do"] == "host.destroy" else {"for": "40 s"}
+        plan = (cut, at(4, end | lasting), at(10, {"do": "operator.promote", "on": "b"}))
+        scenario = drill(*plan, brokers={"a": {}, "b": {"role": "slave"}}, producer=fast)
+        scenario["phases"]["hold"] = "70 s"
+        answer = Answer(session, scenario)
+        session.check(f"the partition that gives most of the loss before {end['do']} is blamed",
+                      0 in answer.blame("loss")[0] and answer.blame("loss")[1], answer.text)
+    lie = at(1, {"do": "disk.flush-lie", "on": "a"})
+    scenario = drill(lie, at(2, HARMLESS), at(5, off), conf={"a": {"flushDiskType": "SYNC_FLUSH"}})
+    scenario["topology"]["hosts"] = {"a-host": {"disk": {"profile": "sata-ssd"}}}
+    answer = Answer(session, scenario)
+    session.check("a false flush is tested together with its power loss",
+                  answer.blame("loss") == ([0, 2], True), answer.text)
+
+
+def costs_of_a_fix(session):
+    """The time for which a host boots is drawn from the seed, and SYNC_FLUSH does not change it."""
+    off = {"do": "host.power-loss", "on": "a", "for": "1 s"}
+    for seed in "123":
+        scenario = drill(at(3, off), at(150, off), producer={"rate": 40}, seeds=seed)
+        scenario["timing"]["host_boot"] = ["10 s", "40 s", "70 s", "100 s"]
+        scenario["phases"] |= {"inject": "160 s", "hold": "140 s"}
+        answer = Answer(session, scenario)
+        session.check(f"another seed's outage is no cost of the fix for seed {seed}",
+                      answer.changes("loss") == ["flushDiskType"] and "(now:" not in answer.text, answer.text)
+    plan = (at(1, {"do": "process.kill", "on": "b"}), at(5, {"do": "host.destroy", "on": "a"}))
+    for target, says in (("b", True), ("role:slave", False)):
+        scenario = drill(*plan, at(10, {"do": "operator.promote", "on": target}),
+                         brokers={"a": {}, "b": {"role": "slave"}}, conf={"a": {"brokerRole": "SYNC_MASTER"}})
+        scenario["phases"]["hold"] = "70 s"
+        answer = Answer(session, scenario)
+        session.check(f"a fix says whether it promotes another slave than {target}",
+                      "2 slaves" in answer.text and ("not a named one" in answer.text) == says, answer.text)
 
 
 def torn_properties(session):
@@ -312,5 +384,6 @@ def neighbours(session):
 
 if __name__ == "__main__":
     sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
-                  overlapping_faults, unrelated_facts, shares_of_a_loss, torn_properties, costly_changes,
-                  postponed_checks, upgrade, fixed_by_a_release, neighbours))
+                  overlapping_faults, unrelated_facts, slow_sends, shares_of_a_loss, sizes_of_a_loss,
+                  costs_of_a_fix, torn_properties, costly_changes, postponed_checks, upgrade,
+                  fixed_by_a_release, neighbours))

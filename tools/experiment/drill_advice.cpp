@@ -14,6 +14,7 @@
 #include "scenarios/world_sim/testbed.hpp"
 #include "tools/batch/memory_limit.hpp"
 #include "tools/batch/runs.hpp"
+#include "tools/experiment/loss_measure.hpp"
 #include "tools/experiment/removals.hpp"
 
 namespace drydock::cli {
@@ -164,22 +165,9 @@ std::string needed_in_words(const RunResult& run, const reports::Blame& blame) {
   const auto began = std::ranges::count_if(
       run.faults, [](const auto& each) { return each.breaks && each.began_ns >= 0; });
   if (began == 1) return "";
+  if (began == std::ssize(faults)) return fmt::format("The loss needs {}.", blame_text(blame, run));
   return fmt::format("Of the run's {} faults, the loss needs {}: {}.", began, faults.size(),
                      faults_text(faults, run));
-}
-
-// Counts the lost messages by the fault that took their master's copy, or by "" if no fault did.
-// Whether a slave still had a copy is a matter of chance.
-std::map<std::string, std::int64_t> losses_by_fault(const RunResult& run) {
-  std::map<std::string, std::int64_t> counts;
-  for (const reports::LostMessage& message : run.loss.lost) {
-    const std::size_t master = master_at(run, message.group, message.acked_ns).value_or(SIZE_MAX);
-    const auto fault =
-        static_cast<std::size_t>(master < message.histories.size() ? message.histories[master].fault
-                                                                   : message.last_copy_fault);
-    ++counts[fault < run.faults.size() ? run.faults[fault].kind : ""];
-  }
-  return counts;
 }
 
 const RunResult& worst_loss(const CellResult& cell) {
@@ -203,22 +191,8 @@ std::vector<CellResult> losing_cells(const scenarios::Experiment& experiment,
 void keep_advice(reports::Advice advice, scenarios::Adviser& adviser, const CellResult& worst,
                  Repeats& repeats, reports::DrillResult& result) {
   const RunResult& run = worst_loss(worst);
-  // Fewer faults can lose messages in another way, which does not explain this loss.
-  const auto counts = losses_by_fault(run);
-  // The size of a loss varies with the timing, so this counts the kinds of fault that have a share.
-  const auto loses = [&](const RunResult& other) {
-    const std::int64_t same = std::ranges::count_if(
-        losses_by_fault(other), [&](const auto& each) { return counts.contains(each.first); });
-    return same > 0 || other.loss.lost.empty() ? same : std::ssize(counts);
-  };
-  const auto has_other_cause = [&](const RunResult& other) {
-    return std::ranges::none_of(losses_by_fault(other),
-                                [&](const auto& each) { return counts.contains(each.first); });
-  };
   reports::Trials trials{.cell = reports::text_of(worst.id), .seed = run.seed};
-  // The copies of a lost message show whether the only fault has removed them.
-  const bool is_traced = !counts.contains("");
-  trials.blame = repeats.blame(worst, run, {loses, is_traced, has_other_cause}, true);
+  trials.blame = repeats.blame(worst, run, measure_of_loss(run), true);
   advice.needed_faults = needed_in_words(run, trials.blame);
   for (const Observation& seen :
        adviser.fix().empty() ? Observations() : adviser.under(adviser.fix())) {
@@ -354,6 +328,7 @@ reports::Rows advise_thoroughly(const scenarios::Experiment& experiment, const A
   reports::Advice advice = adviser.against_loss(scenarios::proposals_for);
   if (!advice.ends_all_loss()) advice = adviser.against_loss(scenarios::all_proposals_for);
   keep_advice(std::move(advice), adviser, losing.front(), repeats, result);
+  advise_on_symptoms(experiment, repeats, true, result);
 
   std::vector<Remedies> changes = adviser.proposals(scenarios::all_proposals_for);
   if (!adviser.fix().empty() && std::ranges::count(changes, adviser.fix()) == 0)

@@ -9,6 +9,7 @@ command_sources += files(
   'fix_files.cpp',
   'fix_patch.cpp',
   'found_causes.cpp',
+  'loss_measure.cpp',
   'loss_search.cpp',
   'main_job.cpp',
   'removals.cpp',

@@ -31,6 +31,7 @@ bool is_down(const RunResult& run) {
 
 // What becomes of a symptom in a run with fewer faults.
 enum class Effect : std::uint8_t {
+  grows,  // It gets over three times as large.
   stays,  // Nine tenths of it, or more.
   shrinks,
   goes,     // A tenth of it stays, or less.
@@ -88,6 +89,7 @@ struct Removals::Search {
       return Effect::unknown;
     if (needs_same_cause && has_other_cause(*run)) return Effect::goes;
     const std::int64_t left = measure.amount_in(*run);
+    if (left / 3 > amount) return Effect::grows;
     if (left >= amount - amount / 10) return Effect::stays;
     return left > amount / 10 ? Effect::shrinks : Effect::goes;
   }
@@ -100,8 +102,9 @@ struct Removals::Search {
       const FaultIndices fewer = without(kept, {fault});
       const Effect effect = effect_of(fewer);
       if (effect == Effect::stays) kept = fewer;
-      // A step without which the cluster stays down has only repaired it.
-      if (effect == Effect::stays || effect == Effect::hidden) continue;
+      // A fault that limits the harm, or a step that repairs the cluster, is not blamed. It stays
+      // in the runs, because the larger harm would hide what the other faults do.
+      if (effect == Effect::stays || effect == Effect::grows || effect == Effect::hidden) continue;
       blamed.insert(blamed.begin(), fault);
       is_proved = is_proved && effect != Effect::unknown;
       only_adds = only_adds || effect == Effect::shrinks;
@@ -113,7 +116,13 @@ struct Removals::Search {
 Removals::Removals(scenarios::Trial trial, RunResult whole, Run run)
     : trial_(std::move(trial)), whole_(std::move(whole)), run_(std::move(run)) {}
 
-const RunResult* Removals::run_with(const FaultIndices& kept, int& budget) {
+const RunResult* Removals::run_with(FaultIndices kept, int& budget) {
+  const auto is_a = [this](faults::FaultKind kind) {
+    return [this, kind](std::size_t i) { return trial_.plan.faults.at(i).kind == kind; };
+  };
+  // A false flush has no effect without a power loss, so the loader would refuse it.
+  if (std::ranges::none_of(kept, is_a(faults::FaultKind::host_power_loss)))
+    std::erase_if(kept, is_a(faults::FaultKind::disk_flush_lie));
   if (kept == faults_of(whole_)) return &whole_;
   auto known = runs_.find(kept);
   if (known == runs_.end()) {
@@ -133,7 +142,7 @@ Blame Removals::blame(const Measure& measure, bool doubts_last_fault, int& budge
   Blame blame;
   bool is_other_way = false;
   // The faults that are not blamed yet can have the same effect, so they are tried too.
-  for (Effect effect = Effect::stays; effect == Effect::stays;) {
+  for (Effect effect = Effect::stays; effect == Effect::stays || effect == Effect::grows;) {
     FaultIndices kept = rest;
     const FaultIndices blamed = search.reduce(kept);
     if (blamed.empty() && !kept.empty()) return {{faults_of(whole_)}};

@@ -43,7 +43,7 @@ class Removals {
   struct Search;
 
   // Returns null if that run cannot be made.
-  const reports::RunResult* run_with(const reports::FaultIndices& kept, int& budget);
+  const reports::RunResult* run_with(reports::FaultIndices kept, int& budget);
 
   scenarios::Trial trial_;
   reports::RunResult whole_;

@@ -64,6 +64,16 @@ Remedies without_needless(Remedies step, const std::function<bool(const Remedies
   return step;
 }
 
+// A drill has run with few seeds, so only the same ones show what a change costs.
+void take_costs(const reports::Harm& with_same_seeds, reports::Harm& harm) {
+  harm.outage_ns = with_same_seeds.outage_ns;
+  harm.shortest_outage_ns = with_same_seeds.shortest_outage_ns;
+  harm.longest_outage_ns = with_same_seeds.longest_outage_ns;
+  harm.send_ns = with_same_seeds.send_ns;
+  harm.skipped = with_same_seeds.skipped;
+  harm.degradation = with_same_seeds.degradation;
+}
+
 reports::TriedChange tried_change(const Remedies& change, const Observations& before,
                                   const Observations& after) {
   const auto brokers = [](const Observations& all) {
@@ -300,7 +310,12 @@ reports::Advice Adviser::against_loss(const Propose& propose) {
   reports::Advice advice{.now = outlook_of(before_)};
   fix_ = search({}, propose, Goal::closing);
   if (helps(fix_)) {
-    advice.fixes.push_back(fix_of(fix_, before_, checked(fix_)));
+    Observations after = checked(fix_);
+    for (Observation& seen : after) {
+      if (const Observation* const same = named(under(fix_), seen.name))
+        take_costs(same->harm, seen.harm);
+    }
+    advice.fixes.push_back(fix_of(fix_, before_, after));
     advice.fixes.back().best = true;
   } else {
     fix_.clear();

@@ -179,6 +179,19 @@ Remedies against_unflushed_queues(const Problem& problem) {
   return change;
 }
 
+// The trial of more slaves promotes the best one, which the drill may not do yet.
+void mention_promotion(std::vector<Remedies>& all, const Cell& cell) {
+  const auto promotes_by_name = [](const FaultSpec& fault) {
+    return fault.kind == faults::FaultKind::operator_promote &&
+           fault.on.by == faults::Selector::By::name;
+  };
+  if (std::ranges::none_of(cell.faults, promotes_by_name)) return;
+  for (Remedy& remedy : all | std::views::join) {
+    if (remedy.of == Remedy::Of::slaves)
+      remedy.cost = "This run promotes the slave with the most data (role:slave), not a named one.";
+  }
+}
+
 // Removes the proposals with a key that the user's release does not have.
 std::vector<Remedies> possible_in_release(std::vector<Remedies> all, const Problem& problem) {
   const RocketMqRelease release = behaviour_in(problem.drill).release();
@@ -213,6 +226,7 @@ std::vector<Remedies> proposals_for(const Problem& problem) {
   }
   if (Remedies change = against_unflushed_queues(problem); !change.empty())
     all.push_back(std::move(change));
+  mention_promotion(all, problem.cell);
   return possible_in_release(std::move(all), problem);
 }
 

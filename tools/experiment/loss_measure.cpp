@@ -1,0 +1,73 @@
+#include "tools/experiment/loss_measure.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+
+#include "reports/loss/kinds.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using reports::RunResult;
+
+// The messages that were lost to the faults of one kind.
+struct Share {
+  std::int64_t messages = 0;
+  std::set<std::size_t> faults;
+};
+using Shares = std::map<std::string, Share>;
+
+// Sorts the lost messages by the fault that took their master's copy, or under "" if no fault did.
+// Whether a slave still had a copy is a matter of chance.
+Shares shares_of(const RunResult& run) {
+  Shares shares;
+  for (const reports::LostMessage& message : run.loss.lost) {
+    const std::size_t master = master_at(run, message.group, message.acked_ns).value_or(SIZE_MAX);
+    const auto fault =
+        static_cast<std::size_t>(master < message.histories.size() ? message.histories[master].fault
+                                                                   : message.last_copy_fault);
+    const bool is_known = fault < run.faults.size();
+    Share& share = shares[is_known ? run.faults[fault].kind : ""];
+    ++share.messages;
+    share.faults.insert(is_known ? fault : SIZE_MAX);
+  }
+  return shares;
+}
+
+// Fewer faults can lose messages in another way, which does not explain this loss.
+bool has_other_cause(const Shares& whole, const RunResult& fewer) {
+  return std::ranges::none_of(shares_of(fewer),
+                              [&whole](const auto& each) { return whole.contains(each.first); });
+}
+
+// The size of a loss varies with the timing. So it counts as whole if each fault still has a share,
+// and if at least half of the messages are still lost.
+std::int64_t percent_left(const Shares& whole, const RunResult& fewer) {
+  constexpr std::int64_t kWhole = 100;
+  if (fewer.loss.lost.empty()) return 0;
+  if (has_other_cause(whole, fewer)) return kWhole;
+  Shares shares = shares_of(fewer);
+  std::int64_t all = 0;
+  std::int64_t left = 0;
+  bool has_each_fault = true;
+  for (const auto& [kind, share] : whole) {
+    all += share.messages;
+    left += shares[kind].messages;
+    has_each_fault = has_each_fault && shares[kind].faults.size() >= share.faults.size();
+  }
+  if (has_each_fault && left * 2 >= all) return std::max(kWhole, left * kWhole / all);
+  return std::min(left * kWhole / all, kWhole / 2);
+}
+
+}  // namespace
+
+Measure measure_of_loss(const RunResult& whole) {
+  const Shares shares = shares_of(whole);
+  // The copies of a lost message show whether the only fault has removed them.
+  return {std::bind_front(percent_left, shares), !shares.contains(""),
+          std::bind_front(has_other_cause, shares)};
+}
+
+}  // namespace drydock::cli
