@@ -93,9 +93,11 @@ FaultIndices faults_during_outage(const RunResult& run) {
   const std::int64_t end_ns = is_from_fault ? counted.began_ns + *run.rto.fault_ns
                                             : std::numeric_limits<std::int64_t>::max();
   FaultIndices faults = suspects_until(run, end_ns, Suspects::all);
+  // If the fault has ended by then, the outage need not have waited for a promotion.
+  const bool ended_first = is_from_fault && counted.ended_ns >= 0 && counted.ended_ns <= end_ns;
   std::erase_if(faults, [&](std::size_t i) {
     const FaultFact& fault = run.faults[i];
-    return !fault.breaks ||
+    return (!fault.breaks && !(ended_first && fault.kind == "operator.promote")) ||
            (fault.began_ns < counted.began_ns && !is_active(fault, counted.began_ns));
   });
   return faults;

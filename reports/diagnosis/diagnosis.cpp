@@ -491,8 +491,7 @@ bool outlasts_outage(std::int64_t length_ns, const RunResult& run) {
 bool was_only_slow(const RunResult& run) {
   const std::int64_t outage_ns = amount_of(Symptom::outage, run);
   return outage_ns > 0 && run.health.sends_failed() == 0 &&
-         outage_ns / 2 <= run.health.degradation.slow_send_ns &&
-         run.health.degradation.slow_ns / 3 >= outage_ns;
+         outage_ns / 2 <= run.health.degradation.slow_send_ns;
 }
 
 std::int64_t time_waited_ns(const RunResult& run) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <initializer_list>
+#include <numeric>
 #include <optional>
 
 #include "reports/diagnosis/blame.hpp"
@@ -22,12 +23,16 @@ std::string wait_during(const FailedSends& sends, const RunResult& run) {
   return longest_broker_wait(run, {.longest_ns = kFailingWaitNs, .until_ns = sends.last_ns});
 }
 
+// A trouble must have begun in the first half of these failures. A start can only fail after the
+// broker has been down for a while.
 std::optional<RootCause> first_trouble(const FailedSends& sends, const RunResult& run,
                                        std::initializer_list<TroubleKind> kinds) {
   for (const Trouble& trouble : run.health.troubles) {
-    if (trouble.first_ns <= sends.last_ns && std::ranges::count(kinds, trouble.kind) > 0) {
+    const std::int64_t latest_ns = trouble.kind == TroubleKind::failed_start
+                                       ? sends.last_ns
+                                       : std::midpoint(sends.first_ns, sends.last_ns);
+    if (trouble.first_ns <= latest_ns && std::ranges::contains(kinds, trouble.kind))
       return cause_of(trouble, run);
-    }
   }
   return std::nullopt;
 }
@@ -104,9 +109,7 @@ RootCause cause_of_silence(const FailedSends& sends, const RunResult& run) {
     return {Cause::out_of_files,
             run.refused_opens.front().process + " had reached its limit of open files", false};
   }
-  if (auto root = first_trouble(sends, run, {process_death, failed_start, second_master})) {
-    return *root;
-  }
+  if (auto root = first_trouble(sends, run, {process_death, failed_start})) return *root;
   const FaultIndices suspects = suspects_of(sends, run);
   const auto drains = [](const FaultFact& fault) {
     return fault.kind == "operator.wipe-write-permission";

@@ -162,8 +162,9 @@ void take_root(const RunResult& run, LossMechanism& m) {
     const bool erased =
         trouble.kind == TroubleKind::store_erased && was_master(run, trouble.broker);
     const bool loses = (trouble.kind == TroubleKind::second_master && !m.kept_on.empty()) ||
-                       trouble.kind == TroubleKind::diverged_slave ||
-                       trouble.kind == TroubleKind::failed_write;
+                       ((trouble.kind == TroubleKind::diverged_slave ||
+                         trouble.kind == TroubleKind::failed_write) &&
+                        was_master(run, trouble.broker));
     if ((!loses && !erased) || !m.root.empty()) continue;
     m.root = cause_of(trouble, run).text;
     m.store_erased = erased;

@@ -72,7 +72,8 @@ struct Degradation {
   std::int64_t failed = 0;
   std::int64_t slow_ns = 0;       // The total time below half of the rate before the faults.
   std::int64_t slow_percent = 0;  // The mean rate in that time, as a share of the earlier one.
-  std::int64_t slow_send_ns = 0;  // How long the slowest sends usually took in that time.
+  // The highest latency that kept recurring for at least three times its own length.
+  std::int64_t slow_send_ns = 0;
 
   friend bool operator==(const Degradation&, const Degradation&) = default;
 };

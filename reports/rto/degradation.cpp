@@ -31,14 +31,30 @@ void add_failing_time(const History& history, const RtoWindow& window, Degradati
   }
 }
 
+struct Slot {
+  std::int64_t acked = 0;
+  std::int64_t longest_ns = -1;  // Of the sends that were held up in it, or -1 if there were none.
+};
+
+// The first and the last slot of a period count for nothing, because it may fill little of them.
+std::int64_t recurring_latency(const std::map<std::int64_t, Slot>& slots) {
+  std::int64_t highest_ns = 0;
+  for (auto first = slots.begin(); first != slots.end(); ++first) {
+    std::int64_t least_ns = first->second.longest_ns;
+    std::int64_t count = 0;
+    for (auto last = first; last != slots.end() && last->first == first->first + count; ++last) {
+      least_ns = std::min(least_ns, last->second.longest_ns);
+      if (least_ns <= highest_ns) break;
+      ++count;
+      highest_ns = std::max(highest_ns, std::min(least_ns, (count - 2) * kRateSlotNs / 3));
+    }
+  }
+  return highest_ns;
+}
+
 // A slot is not slow if the producers merely had less to send.
 void add_slow_time(const History& history, const BaselineReport& baseline, const RtoWindow& window,
                    Degradation& found) {
-  struct Slot {
-    std::int64_t acked = 0;
-    bool held_up = false;
-    std::int64_t longest_ns = 0;  // Of the sends that began in it.
-  };
   std::map<std::int64_t, Slot> slots;
   const auto slot_of = [&window](std::int64_t time_ns) {
     return std::max<std::int64_t>(time_ns - window.fault_ns, 0) / kRateSlotNs;
@@ -49,23 +65,19 @@ void add_slow_time(const History& history, const BaselineReport& baseline, const
     const bool acked = send.outcome == SendOutcome::acked;
     if (acked) ++slots[slot_of(ended_ns)].acked;
     if (acked && ended_ns - send.invoked_ns <= 2 * baseline.latency_p99_ns) continue;
-    std::int64_t& longest_ns = slots[slot_of(send.invoked_ns)].longest_ns;
-    longest_ns = std::max(longest_ns, ended_ns - send.invoked_ns);
     for (std::int64_t i = slot_of(send.invoked_ns); i <= slot_of(ended_ns); ++i)
-      slots[i].held_up = true;
+      slots[i].longest_ns = std::max(slots[i].longest_ns, ended_ns - send.invoked_ns);
   }
   const std::int64_t usual = baseline.window_acked * kRateSlotNs / baseline.window_ns;
   std::int64_t slow = 0;
   std::int64_t acked = 0;
-  std::vector<std::int64_t> longest;
   for (const auto& [i, slot] : slots) {
-    if (i >= slot_of(window.load_end_ns) || !slot.held_up || slot.acked * 2 >= usual) continue;
+    if (i >= slot_of(window.load_end_ns) || slot.longest_ns < 0 || slot.acked * 2 >= usual)
+      continue;
     ++slow;
     acked += slot.acked;
-    if (slot.longest_ns > 0) longest.push_back(slot.longest_ns);
   }
-  std::ranges::sort(longest);
-  if (!longest.empty()) found.slow_send_ns = longest[(longest.size() - 1) / 2];
+  found.slow_send_ns = recurring_latency(slots);
   found.slow_ns = slow * kRateSlotNs;
   if (slow > 0) found.slow_percent = acked * 100 / (slow * usual);
 }

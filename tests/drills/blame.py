@@ -161,6 +161,8 @@ def artefacts(session):
     answer = Answer(session, drill(at(0, delay), producer={"in_flight": 1}))
     session.check("nor is the gap between two slow sends",
                   "outage" not in answer.found and "slowdown" in answer.found, answer.text)
+    answer = Answer(session, drill(at(0, delay | {"latency": "600 ms"})))
+    session.check("nor is it if the rate stays the same", "outage" not in answer.found, answer.text)
     for pause_s, latency in ((20, "500 ms"), (8, "300 ms")):
         plan = (at(0, {"do": "process.pause", "on": "a", "for": f"{pause_s} s"}),
                 at(25, delay | {"latency": latency, "for": "90 s"}))
@@ -226,6 +228,35 @@ def unrelated_facts(session):
                   stages["operator_delay"] == 28 * SECOND, str(stages))
 
 
+def second_masters(session):
+    pair = {"a": {}, "a-s": {"role": "slave", "group": "a"}}
+    pairs = pair | {"b": {}, "b-s": {"role": "slave", "group": "b"}}
+    promote = {"do": "operator.promote", "on": "a-s"}
+    cut = {"do": "net.partition", "on": "a", "for": "30 s", "traffic": "clients"}
+    off = {"do": "host.power-loss", "on": "b", "for": "5 s"}
+    kill = {"do": "process.kill", "on": "b", "for": "5 s"}
+    for plan, brokers, culprit in (((at(1, cut), at(5, promote)), pair, 0),
+                                   ((at(1, promote), at(30, off)), pairs, 1),
+                                   ((at(1, promote), at(30, kill)), pairs, 1)):
+        scenario = drill(*plan, brokers=brokers, producer={"rate": 50, "retries": 0},
+                         expect=["send.failed = 0"], demands="safety")
+        scenario["phases"]["hold"] = "70 s"
+        found = Answer(session, scenario).found["failed-sends"]
+        session.check(f"a second master does not explain the failures of {plan[culprit]['do']}",
+                      found["cause"] != "second-master" and culprit in found["faults"], str(found))
+    answer = Answer(session, drill(at(1, cut), at(5, promote), brokers=pair, demands="safety",
+                                   timing={"pre_touch": "instant", "broker_start": "20 s"}))
+    session.check("a promotion that did not end the outage gives no stage of it",
+                  "JVM start" not in answer.text and answer.blame("outage") == ([0], True), answer.text)
+    waits = {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}
+    plan = (at(1, cut | {"traffic": "replication"}), at(4, {"do": "host.destroy", "on": "a"}), at(10, promote))
+    scenario = drill(*plan, at(4, off), brokers=pairs, conf={"a": waits, "b": waits}, demands="safety")
+    scenario["phases"]["hold"] = "90 s"
+    answer = Answer(session, scenario)
+    session.check("a second master of a run with fewer faults is no cause of this one",
+                  all(each["cause"] != "second-master" for each in answer.result["findings"]), answer.text)
+
+
 def slow_sends(session):
     patient = {"flushDiskType": "SYNC_FLUSH", "syncFlushTimeout": 60000, "waitTimeMillsInSendQueue": 60000,
                "osPageCacheBusyTimeOutMills": 60000}
@@ -276,6 +307,19 @@ def sizes_of_a_loss(session):
         answer = Answer(session, scenario)
         session.check(f"the partition that gives most of the loss before {end['do']} is blamed",
                       0 in answer.blame("loss")[0] and answer.blame("loss")[1], answer.text)
+    flip = {"do": "fs.corrupt", "on": "a", "file": "/store/commitlog/00000000000000000000", "damage": "flip",
+            "offset": 50500}
+    plan = (at(3, {"do": "process.kill", "on": "a", "for": "2 s"}), at(40, off))
+    answer = Answer(session, drill(*plan, producer=fast))
+    session.check("a kill that only moves the last flush is not blamed", answer.blame("loss") == ([1], True),
+                  answer.text)
+    answer = Answer(session, drill(at(1, flip), *plan, producer=fast))
+    session.check("a kill that limits a loss does not add to it",
+                  0 in answer.blame("loss")[0] and 1 not in answer.blame("loss")[0], answer.text)
+    answer = Answer(session, drill(at(1, {"do": "disk.wipe", "on": "a", "for": "2 s"}), producer=fast,
+                                   brokers={"a": {}, "b": {"role": "slave"}}, demands="safety"))
+    session.check("a slave's diverged log follows from a loss, and is not its cause",
+                  "diverged" not in answer.found["loss"]["text"], str(answer.found["loss"]))
     lie = at(1, {"do": "disk.flush-lie", "on": "a"})
     scenario = drill(lie, at(2, HARMLESS), at(5, off), conf={"a": {"flushDiskType": "SYNC_FLUSH"}})
     scenario["topology"]["hosts"] = {"a-host": {"disk": {"profile": "sata-ssd"}}}
@@ -384,6 +428,6 @@ def neighbours(session):
 
 if __name__ == "__main__":
     sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
-                  overlapping_faults, unrelated_facts, slow_sends, shares_of_a_loss, sizes_of_a_loss,
-                  costs_of_a_fix, torn_properties, costly_changes, postponed_checks, upgrade,
-                  fixed_by_a_release, neighbours))
+                  overlapping_faults, unrelated_facts, second_masters, slow_sends, shares_of_a_loss,
+                  sizes_of_a_loss, costs_of_a_fix, torn_properties, costly_changes, postponed_checks,
+                  upgrade, fixed_by_a_release, neighbours))

@@ -90,7 +90,8 @@ def operator_steps(session: Session) -> None:
                   answer.text)
     destroy = {"do": "host.destroy", "on": "a-host", "when": "4 s"}
     answer = root_causes.Answer(session, drill(cut, destroy, promote, brokers="ab", warm="9 s"))
-    session.check("a step that only ends an outage is not blamed", "together" not in answer.text, answer.text)
+    session.check("a step that only ends an outage is not blamed",
+                  "needs net.partition" in answer.text and "operator.promote" not in answer.text, answer.text)
 
 
 def torn_record(session: Session) -> None:

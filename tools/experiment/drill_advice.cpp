@@ -194,6 +194,13 @@ void keep_advice(reports::Advice advice, scenarios::Adviser& adviser, const Cell
   reports::Trials trials{.cell = reports::text_of(worst.id), .seed = run.seed};
   trials.blame = repeats.blame(worst, run, measure_of_loss(run), true);
   advice.needed_faults = needed_in_words(run, trials.blame);
+  reports::FaultIndices unblamed = faults_that_took_messages(run);
+  std::erase_if(unblamed,
+                [&](std::size_t i) { return std::ranges::contains(trials.blame.faults(), i); });
+  if (!advice.needed_faults.empty() && !trials.blame.sets.empty() && unblamed.size() == 1)
+    advice.needed_faults +=
+        fmt::format(" {} also took messages, but the loss is no smaller without it.",
+                    faults_text(unblamed, run));
   for (const Observation& seen :
        adviser.fix().empty() ? Observations() : adviser.under(adviser.fix())) {
     const auto same = std::ranges::find(seen.result.runs, run.seed, &RunResult::seed);
@@ -204,6 +211,14 @@ void keep_advice(reports::Advice advice, scenarios::Adviser& adviser, const Cell
   }
   result.trials[reports::kLossName] = std::move(trials);
   result.advice = std::make_shared<reports::Advice>(std::move(advice));
+}
+
+bool is_specific(reports::Cause cause) {
+  return cause != reports::Cause::bare_fault && cause != reports::Cause::unknown;
+}
+
+bool has_facts_for(reports::Cause cause, const RunResult& run) {
+  return !is_specific(cause) || definition_of(cause).has_facts(run);
 }
 
 // The run with the fewest faults can show a cause that the whole run hides. It can also show that
@@ -218,19 +233,20 @@ reports::RootCause proved_cause(const reports::Diagnosis& found, const RunResult
   if (alone->root.cause == found.root.cause && found.root.cause != bare_fault)
     return found.root.cause == unknown && found.root.text.empty() ? plain : found.root;
   const bool is_alike = amount_of(found.symptom, smallest) / 2 <= amount_of(found.symptom, whole);
-  return is_alike && !alone->root.text.empty() ? alone->root : plain;
+  return is_alike && !alone->root.text.empty() && has_facts_for(alone->root.cause, whole)
+             ? alone->root
+             : plain;
 }
 
-// A fault can prevent a larger harm that has another cause. If the amount stays the same, it is
-// rather the cause of the whole run that is in doubt.
-bool is_other_harm(const reports::Diagnosis& found, std::int64_t amount, const RunResult& fewer) {
+// A fault can prevent a harm that has another cause. If the amount is similar, and the whole run
+// has the facts for that cause too, it is rather the cause of the whole run that is in doubt.
+bool is_other_harm(const reports::Diagnosis& found, const RunResult& whole,
+                   const RunResult& fewer) {
   const std::optional<reports::Diagnosis> other = diagnosis_of(found.symptom, fewer);
-  const auto is_specific = [](reports::Cause cause) {
-    return cause != reports::Cause::bare_fault && cause != reports::Cause::unknown;
-  };
-  return other && is_specific(found.root.cause) && is_specific(other->root.cause) &&
-         other->root.cause != found.root.cause &&
-         amount_of(found.symptom, fewer) - amount > amount / 10;
+  if (!other || other->root.cause == found.root.cause) return false;
+  if (!has_facts_for(other->root.cause, whole)) return true;
+  return is_specific(found.root.cause) && is_specific(other->root.cause) &&
+         amount_of(found.symptom, fewer) / 2 > amount_of(found.symptom, whole);
 }
 
 void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeats, bool all,
@@ -247,7 +263,7 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeat
     reports::Trials trials{.cell = reports::text_of(cell->id), .seed = run->seed};
     const Measure measure{[symptom](const RunResult& other) { return amount_of(symptom, other); },
                           symptom == outage || symptom == slowdown || symptom == late,
-                          std::bind_front(is_other_harm, diagnosis, amount_of(symptom, *run))};
+                          std::bind_front(is_other_harm, diagnosis, std::cref(*run))};
     if (!diagnosis.suspects.empty()) trials.blame = repeats.blame(*cell, *run, measure, is_shown);
     if (trials.blame.proof == reports::Blame::Proof::none) {
       trials.blame = diagnosis.untested_blame();

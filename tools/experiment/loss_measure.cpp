@@ -42,10 +42,19 @@ bool has_other_cause(const Shares& whole, const RunResult& fewer) {
                               [&whole](const auto& each) { return whole.contains(each.first); });
 }
 
-// The size of a loss varies with the timing. So it counts as whole if each fault still has a share,
-// and if at least half of the messages are still lost.
+// A power loss takes what was sent since the last flush, which depends on the timing. A flush comes
+// within a second, unless fewer than four pages are dirty.
+std::int64_t chance_in(const RunResult& run) {
+  constexpr std::int64_t kInFourPages = 16;
+  constexpr std::int64_t kSecondNs = 1'000'000'000;
+  const std::int64_t window_ns = std::max(run.baseline.window_ns, kSecondNs);
+  return std::max(run.baseline.window_acked * kSecondNs / window_ns, kInFourPages);
+}
+
+// The loss counts as whole if each fault still has a share, and if it shrinks only by chance.
 std::int64_t percent_left(const Shares& whole, const RunResult& fewer) {
   constexpr std::int64_t kWhole = 100;
+  constexpr std::int64_t kMuchLarger = 10 * kWhole;
   if (fewer.loss.lost.empty()) return 0;
   if (has_other_cause(whole, fewer)) return kWhole;
   Shares shares = shares_of(fewer);
@@ -57,11 +66,22 @@ std::int64_t percent_left(const Shares& whole, const RunResult& fewer) {
     left += shares[kind].messages;
     has_each_fault = has_each_fault && shares[kind].faults.size() >= share.faults.size();
   }
-  if (has_each_fault && left * 2 >= all) return std::max(kWhole, left * kWhole / all);
+  if (has_each_fault && (left * 2 >= all || all - left <= chance_in(fewer)))
+    return std::max(kWhole, left * kWhole / all);
+  // The missing fault has taken messages, but as many are lost without it.
+  if (std::ssize(fewer.loss.lost) >= all) return kMuchLarger;
   return std::min(left * kWhole / all, kWhole / 2);
 }
 
 }  // namespace
+
+reports::FaultIndices faults_that_took_messages(const RunResult& run) {
+  std::set<std::size_t> faults;
+  for (const auto& [kind, share] : shares_of(run)) {
+    if (!kind.empty()) faults.insert(share.faults.begin(), share.faults.end());
+  }
+  return {faults.begin(), faults.end()};
+}
 
 Measure measure_of_loss(const RunResult& whole) {
   const Shares shares = shares_of(whole);

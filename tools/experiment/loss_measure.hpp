@@ -5,6 +5,8 @@
 
 namespace drydock::cli {
 
+reports::FaultIndices faults_that_took_messages(const reports::RunResult& run);
+
 Measure measure_of_loss(const reports::RunResult& whole);
 
 }  // namespace drydock::cli

@@ -5,7 +5,9 @@
 
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
+#include "reports/verdict/summary.hpp"
 #include "scenarios/src/advice/adviser.hpp"
+#include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/ha/registry.hpp"
 
 namespace drydock::scenarios {
@@ -261,6 +263,13 @@ reports::Fix fix_of(const Remedies& change, const Observations& before, const Ob
                                       reports::counted(seen.harm.skipped, "message"),
                                       earlier->harm.skipped));
     break;
+  }
+  for (const Observation& seen : after) {
+    if (!seen.entry.empty() || seen.harm.stays_down) continue;
+    for (const reports::GroupSummary& group : summarise_groups(seen.result)) {
+      if (group.runs_still_down > 0)
+        add_once(fix.caveats, fmt::format("However, the group {} stays down.", group.name));
+    }
   }
   const reports::Outlook now = outlook_of(before);
   for (const reports::FaultCase& loss : now.losses) {

@@ -70,8 +70,13 @@ std::vector<Remedies> against_large_messages(const Drill& drill) {
   for (const ProducerSpec& producer : drill.producers) {
     largest = std::max(largest, producer.body_bytes);
   }
-  return {{setting("maxMessageSize", std::to_string(largest),
-                   "Producers have a limit of the same name.")}};
+  // In older releases, the limit covers the whole record, whose properties can have 32 KiB.
+  constexpr std::int64_t kRecordBytes = 64 << 10;
+  std::vector<Remedies> all;
+  for (const std::int64_t limit : {largest, largest + kRecordBytes})
+    all.push_back({setting("maxMessageSize", std::to_string(limit),
+                           "Producers have a limit of the same name.")});
+  return all;
 }
 
 // The delay levels keep their offsets in a file of their own.

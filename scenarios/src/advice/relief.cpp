@@ -34,7 +34,8 @@ bool is_acceptable(Symptom symptom, const Observation& was, const Observation& i
   if ((is.harm.unread && !was.harm.unread) || is.harm.acked == 0 || is.harm.lost > was.harm.lost)
     return false;
   for (const Symptom damage : {Symptom::unread, Symptom::skipped}) {
-    if (amount_of(damage, before) == 0 && amount_of(damage, after) > 0) return false;
+    const std::int64_t earlier = amount_of(damage, before);
+    if (amount_of(damage, after) > earlier + earlier / 10) return false;
   }
   if (after.fault_took_effect() && before.rto.fault_ns && !after.rto.fault_ns) return false;
   return after.fault_took_effect() == before.fault_took_effect() &&
