@@ -104,7 +104,8 @@ FaultIndices faults_during_outage(const RunResult& run) {
 }
 
 bool has_mixed_outage(const RunResult& run) {
-  return any_fault(faults_during_outage(run), run, [&run](const FaultFact& fault) {
+  return std::ranges::any_of(faults_during_outage(run), [&run](std::size_t i) {
+    const FaultFact& fault = run.faults[i];
     return fault.kind != run.fault()->kind || fault.began_ns != run.fault()->began_ns;
   });
 }

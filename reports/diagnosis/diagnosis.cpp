@@ -110,8 +110,14 @@ Diagnosis of_failed_sends(const RunResult& run) {
                                : "";
   what +=
       failed > most.count ? fmt::format(" ({} failed in all{})", count_text(failed), span) : span;
-  Diagnosis diagnosis = explained(Symptom::failed_sends, what, cause_of_most_failed(most, run),
-                                  suspects_of(most, run), run);
+  const RootCause root = cause_of_most_failed(most, run);
+  // The experiments count all failures, so the faults that they blame must follow that figure.
+  if (failed > most.count && root.text.empty() && suspects_until(run, kEndless).size() > 1) {
+    what = fmt::format("{} of {} failed{} ({} {})", count_text(failed),
+                       counted(run.loss.acked + failed, "send"), span, count_text(most.count),
+                       most.what);
+  }
+  Diagnosis diagnosis = explained(Symptom::failed_sends, what, root, suspects_of(most, run), run);
   // The outage is measured per topic, so it can hide that one producer's sends have failed.
   const bool is_hidden = run.sends.size() > 2 && failing_ns >= kOutageNs &&
                          failing_ns / 2 > amount_of(Symptom::outage, run);
@@ -369,8 +375,13 @@ Diagnosis of_redeliveries(const RunResult& run, std::int64_t count) {
   } else if (!pops && run.consumers.size() == 1 && suspects_until(run, kEndless).size() == 1) {
     root = {Cause::bare_fault, reset, false};
   }
-  Diagnosis diagnosis = explained(Symptom::redeliveries, messages_were(count) + " delivered again",
-                                  trouble_or(run, TroubleKind::second_master, root), run);
+  // The copies that retries left on a former master are not counted as duplicates.
+  if (run.health.first(TroubleKind::second_master) != nullptr) {
+    root = run.fault_took_effect() ? RootCause{Cause::unknown, ""}
+                                   : trouble_or(run, TroubleKind::second_master, root);
+  }
+  Diagnosis diagnosis =
+      explained(Symptom::redeliveries, messages_were(count) + " delivered again", root, run);
   diagnosis.notable = count * 100 >= run.loss.acked;
   return diagnosis;
 }
@@ -490,7 +501,7 @@ bool outlasts_outage(std::int64_t length_ns, const RunResult& run) {
 
 bool was_only_slow(const RunResult& run) {
   const std::int64_t outage_ns = amount_of(Symptom::outage, run);
-  return outage_ns > 0 && run.health.sends_failed() == 0 &&
+  return outage_ns >= kSlowSendNs && run.health.sends_failed() == 0 &&
          outage_ns / 2 <= run.health.degradation.slow_send_ns;
 }
 

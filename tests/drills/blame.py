@@ -244,12 +244,21 @@ def second_masters(session):
         found = Answer(session, scenario).found["failed-sends"]
         session.check(f"a second master does not explain the failures of {plan[culprit]['do']}",
                       found["cause"] != "second-master" and culprit in found["faults"], str(found))
-    answer = Answer(session, drill(at(1, cut), at(5, promote), brokers=pair, demands="safety",
-                                   timing={"pre_touch": "instant", "broker_start": "20 s"}))
-    session.check("a promotion that did not end the outage gives no stage of it",
-                  "JVM start" not in answer.text and answer.blame("outage") == ([0], True), answer.text)
+    for fault in ({"do": "net.partition", "on": "a", "for": "40 s"},
+                  {"do": "process.pause", "on": "a", "for": "45 s"}):
+        scenario = drill(at(2, fault), at(10, promote), brokers=pair, producer={"rate": 50}, timing={},
+                         phases={"prepare": "120 s", "hold": "60 s"})
+        scenario["load"]["consumers"] = {"c": {}}
+        answer = Answer(session, scenario)
+        session.check(f"a promotion that did not end the outage of {fault['do']} gives no stage of it",
+                      "mostly spent" not in answer.text and answer.blame("outage") == ([0], True),
+                      answer.text)
+    session.check("the copies of retries are not blamed on a second master",
+                  answer.found["redeliveries"]["cause"] != "second-master"
+                  and answer.blame("redeliveries") == ([0], True), answer.text)
     waits = {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}
-    plan = (at(1, cut | {"traffic": "replication"}), at(4, {"do": "host.destroy", "on": "a"}), at(10, promote))
+    plan = (at(1, cut | {"traffic": "replication"}), at(4, {"do": "host.destroy", "on": "a"}),
+            at(10, promote))
     scenario = drill(*plan, at(4, off), brokers=pairs, conf={"a": waits, "b": waits}, demands="safety")
     scenario["phases"]["hold"] = "90 s"
     answer = Answer(session, scenario)
@@ -326,6 +335,27 @@ def sizes_of_a_loss(session):
     answer = Answer(session, scenario)
     session.check("a false flush is tested together with its power loss",
                   answer.blame("loss") == ([0, 2], True), answer.text)
+
+
+def fewer_faults(session):
+    """The loader refuses a limit on the outage in a drill without faults."""
+    kills = [at(when, {"do": "process.kill", "on": name, "for": "20 s"})
+             for when, name in ((1, "b"), (5, "c"))]
+    brokers = {"a": {}, "b": {"role": "slave"}, "c": {"role": "slave"}}
+    answer = Answer(session, drill(*kills, brokers=brokers, expect=["rto < 3 s"],
+                                   conf={"a": {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}}))
+    session.check("a failed limit on the outage does not prevent the experiments",
+                  answer.blame("failed-sends") == ([0, 1], True), answer.text)
+    off = {"do": "host.power-loss", "for": "1 s"}
+    scenario = drill(at(1, off | {"on": "a"}), at(1, off | {"on": "b"}), brokers={"a": {}, "b": {}},
+                     producer={"rate": 50}, conf={"b": {"flushDiskType": "SYNC_FLUSH"}})
+    session.check("a group that loses nothing is not blamed",
+                  Answer(session, scenario).blame("loss") == ([0], True))
+    bodies = [{"size": "1 KiB"}, {"size": "4 KiB"}]
+    answer = Answer(session, drill(at(1, {"do": "process.kill", "on": "a", "for": "10 s"}),
+                                   producer={"body": bodies}, conf={"a": {"maxMessageSize": 2048}}))
+    session.check("a change that doubles the rate is a fix, although the outage stays",
+                  answer.changes("failed-sends") == ["maxMessageSize"], answer.text)
 
 
 def costs_of_a_fix(session):
@@ -429,5 +459,5 @@ def neighbours(session):
 if __name__ == "__main__":
     sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
                   overlapping_faults, unrelated_facts, second_masters, slow_sends, shares_of_a_loss,
-                  sizes_of_a_loss, costs_of_a_fix, torn_properties, costly_changes, postponed_checks,
-                  upgrade, fixed_by_a_release, neighbours))
+                  sizes_of_a_loss, fewer_faults, costs_of_a_fix, torn_properties, costly_changes,
+                  postponed_checks, upgrade, fixed_by_a_release, neighbours))

@@ -249,6 +249,13 @@ bool is_other_harm(const reports::Diagnosis& found, const RunResult& whole,
          amount_of(found.symptom, fewer) / 2 > amount_of(found.symptom, whole);
 }
 
+// Fewer faults can keep copies in the final store that the whole run counts as redeliveries.
+std::int64_t amount_left(reports::Symptom symptom, const RunResult& whole, const RunResult& fewer) {
+  if (symptom != reports::Symptom::redeliveries) return amount_of(symptom, fewer);
+  const std::int64_t copies = std::min(whole.loss.duplicates, fewer.loss.duplicates);
+  return std::max<std::int64_t>(fewer.deliveries.again - copies, 0);
+}
+
 void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeats, bool all,
                         reports::DrillResult& result) {
   using enum reports::Symptom;
@@ -261,7 +268,7 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeat
     if (drill_of(experiment, cell_of(experiment, *cell)).brokers.empty()) continue;
     const reports::Symptom symptom = diagnosis.symptom;
     reports::Trials trials{.cell = reports::text_of(cell->id), .seed = run->seed};
-    const Measure measure{[symptom](const RunResult& other) { return amount_of(symptom, other); },
+    const Measure measure{std::bind_front(amount_left, symptom, std::cref(*run)),
                           symptom == outage || symptom == slowdown || symptom == late,
                           std::bind_front(is_other_harm, diagnosis, std::cref(*run))};
     if (!diagnosis.suspects.empty()) trials.blame = repeats.blame(*cell, *run, measure, is_shown);

@@ -12,12 +12,12 @@ namespace {
 
 using reports::RunResult;
 
-// The messages that were lost to the faults of one kind.
+// The messages that one group has lost to the faults of one kind.
 struct Share {
   std::int64_t messages = 0;
   std::set<std::size_t> faults;
 };
-using Shares = std::map<std::string, Share>;
+using Shares = std::map<std::pair<std::string, std::int32_t>, Share>;
 
 // Sorts the lost messages by the fault that took their master's copy, or under "" if no fault did.
 // Whether a slave still had a copy is a matter of chance.
@@ -29,7 +29,7 @@ Shares shares_of(const RunResult& run) {
         static_cast<std::size_t>(master < message.histories.size() ? message.histories[master].fault
                                                                    : message.last_copy_fault);
     const bool is_known = fault < run.faults.size();
-    Share& share = shares[is_known ? run.faults[fault].kind : ""];
+    Share& share = shares[{is_known ? run.faults[fault].kind : "", message.group}];
     ++share.messages;
     share.faults.insert(is_known ? fault : SIZE_MAX);
   }
@@ -78,7 +78,7 @@ std::int64_t percent_left(const Shares& whole, const RunResult& fewer) {
 reports::FaultIndices faults_that_took_messages(const RunResult& run) {
   std::set<std::size_t> faults;
   for (const auto& [kind, share] : shares_of(run)) {
-    if (!kind.empty()) faults.insert(share.faults.begin(), share.faults.end());
+    if (!kind.first.empty()) faults.insert(share.faults.begin(), share.faults.end());
   }
   return {faults.begin(), faults.end()};
 }
@@ -86,7 +86,9 @@ reports::FaultIndices faults_that_took_messages(const RunResult& run) {
 Measure measure_of_loss(const RunResult& whole) {
   const Shares shares = shares_of(whole);
   // The copies of a lost message show whether the only fault has removed them.
-  return {std::bind_front(percent_left, shares), !shares.contains(""),
+  const bool is_traced =
+      std::ranges::none_of(shares, [](const auto& each) { return each.first.first.empty(); });
+  return {std::bind_front(percent_left, shares), is_traced,
           std::bind_front(has_other_cause, shares)};
 }
 

@@ -58,6 +58,8 @@ scenarios::Trial with_only(const FaultIndices& kept, scenarios::Trial trial,
       fault.when = faults::AtTime{Duration::ns(whole.faults.at(i).began_ns - phases.inject_ns)};
     }
   }
+  // The loader refuses an expectation about an outage if nothing breaks.
+  if (!any_fault(kept, whole, &reports::FaultFact::breaks)) trial.scenario.erase("/expectations");
   trial.plan.faults = std::move(rest);
   trial.scenario.set("/phases/inject", fmt::format("{} ns", phases.hold_ns - phases.inject_ns));
   trial.scenario.set("/phases/hold", fmt::format("{} ns", phases.heal_ns - phases.hold_ns));

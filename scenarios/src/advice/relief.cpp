@@ -15,13 +15,20 @@ namespace {
 using reports::RunResult;
 using reports::Symptom;
 
+double acks_per_ns(const RunResult& run) {
+  const reports::PhaseStarts& phases = run.health.phases;
+  return static_cast<double>(run.sends.empty() ? 0 : run.sends.front().acked) /
+         static_cast<double>(std::max<std::int64_t>(phases.settle_ns - phases.inject_ns, 1));
+}
+
 // Longer time-outs turn failed sends into slow ones, so that no more messages get through. Runs can
-// differ in length, so this compares the time in which the topic delivered less than half as much.
+// differ in length, so this compares the rate, and the time in which it was below a half.
 bool delivers_enough(Symptom symptom, const reports::RunResult& before,
                      const reports::RunResult& after) {
   constexpr std::int64_t kToleranceNs = 10'000'000'000;
   if (symptom != Symptom::failed_sends && symptom != Symptom::outage) return true;
-  return amount_of(Symptom::slowdown, after) <=
+  return acks_per_ns(after) * 4 > acks_per_ns(before) * 5 ||
+         amount_of(Symptom::slowdown, after) <=
              std::max(amount_of(Symptom::slowdown, before) / 4 * 3, kToleranceNs) ||
          amount_of(Symptom::outage, before) == reports::kEndlessOutage;
 }
@@ -74,7 +81,8 @@ std::string effect_in_words(const Remedies& change, Symptom symptom, const Obser
   if (is.harm.lost > was.harm.lost)
     return text + fmt::format(", but {} of the acked messages were then lost.",
                               reports::count_text(is.harm.lost));
-  if (!delivers_enough(symptom, before, after)) text += ", but no more messages got through";
+  if (!delivers_enough(symptom, before, after))
+    text += ", but " + difference_in(Symptom::slowdown, before, after);
   if (after.fault_took_effect() && before.rto.fault_ns && !after.rto.fault_ns)
     text += ", but writes never resumed";
   if (is.harm.unread) text += ". The store could not be read, so a loss was not checked";
