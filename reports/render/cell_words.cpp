@@ -15,6 +15,38 @@
 #include "reports/verdict/cell_failure.hpp"
 
 namespace drydock::reports {
+namespace {
+
+struct UsualStage {
+  DetailedStage stage;
+  std::int64_t time_ns;
+  RunList::Iterator run;
+};
+
+// Returns the stage that is the longest in most runs, with the median one of those runs. Among
+// equally frequent stages, it takes the one that lasted longer.
+std::optional<UsualStage> usual_longest_stage(const CellResult& cell) {
+  std::map<DetailedStage, std::vector<UsualStage>> runs_by_stage;
+  for (auto run = cell.runs.begin(); run != cell.runs.end(); ++run) {
+    const std::optional<DetailedStageTimes>& times = run->rto.stages_of_longer_outage();
+    if (!times || !run->has_figures() || !run->fault_took_effect()) continue;
+    const auto* const longest = std::ranges::max_element(*times);
+    const auto stage = static_cast<DetailedStage>(longest - times->begin());
+    if (*longest > 0) runs_by_stage[stage].push_back({stage, *longest, run});
+  }
+  std::optional<UsualStage> usual;
+  std::pair<std::size_t, std::int64_t> best;
+  for (auto& [stage, runs] : runs_by_stage) {
+    std::ranges::stable_sort(runs, {}, &UsualStage::time_ns);
+    const UsualStage& median = runs[(runs.size() - 1) / 2];
+    if (std::pair(runs.size(), median.time_ns) <= best) continue;
+    best = {runs.size(), median.time_ns};
+    usual = median;
+  }
+  return usual;
+}
+
+}  // namespace
 
 std::string loss_in_words(const CellSummary& summary) {
   if (summary.runs == summary.unread_runs) return "unknown";
@@ -74,20 +106,19 @@ std::string first_delivery_in_words(const CellResult& cell) {
 std::string longest_stage_in_words(const CellResult& cell) {
   static constexpr std::int64_t kFeltWaitNs = 200'000'000;
   const CellSummary summary = summarise(cell);
-  const auto run = std::ranges::find_if(cell.runs, &RunResult::fault_took_effect);
-  const auto* const longest = std::ranges::max_element(summary.outage_stages, {}, &Spread::median);
-  if (run == cell.runs.end() || longest->median == 0) return "";
+  const std::optional<UsualStage> usual = usual_longest_stage(cell);
+  if (!usual) return "";
+  const auto& [stage, time_ns, run] = *usual;
   // The stages include the time in which no producer sent.
   if (run->health.idle_ns > writes_down(summary).median) return "";
-  const auto stage = static_cast<DetailedStage>(longest - summary.outage_stages.begin());
   // If an outage began long after its fault and nothing restarted, its cause is not known.
   const bool felt_later = writes_down(summary).median > 2 * summary.rto_fault.median;
   if (stage == DetailedStage::unknown || (stage == DetailedStage::client_retry && felt_later))
     return "";
   // If no send has failed or waited, the remainder is only the time until the next one began.
-  const bool was_felt = std::ranges::any_of(cell.runs, [longest](const RunResult& each) {
+  const bool was_felt = std::ranges::any_of(cell.runs, [&usual](const RunResult& each) {
     return each.rto.client_ns != 0 ||
-           each.rto.longest_stall_ns > std::max(longest->median / 2, kFeltWaitNs);
+           each.rto.longest_stall_ns > std::max(usual->time_ns / 2, kFeltWaitNs);
   });
   const bool is_short =
       writes_down(summary).median < 1'000'000'000 && run->health.sends_failed() == 0;

@@ -228,6 +228,31 @@ def unrelated_facts(session):
                   stages["operator_delay"] == 28 * SECOND, str(stages))
 
 
+def longest_stages(session):
+    pair = {"a": {}, "b": {"role": "slave"}}
+    waits = {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}
+    kill = at(60, {"do": "process.kill", "on": "b", "for": "1 s"})
+    phases = {"prepare": "120 s", "warm": "12 s", "inject": "3 s", "hold": "120 s"}
+    for conf, change, waited in (({}, waits, True), ({"a": waits}, {"brokerRole": "ASYNC_MASTER"}, False)):
+        step = at(1, {"do": "operator.reconfigure", "on": "a", "set": change, "for": "0 s"})
+        scenario = drill(step, kill, brokers=pair, conf=conf, phases=phases, seeds="2", timing={})
+        stages = Answer(session, scenario).run["rto"]["detailed_stages_ns"]
+        session.check(f"the stages follow a change to {change['brokerRole']}",
+                      (stages["slave_resync"] > 0) == waited and stages["client_retry"] < 5 * SECOND,
+                      str(stages))
+    plan = (at(1, {"do": "host.power-loss", "on": "b", "for": "0 s"}),
+            at(100, {"do": "process.pause", "on": "a", "for": "40 s"}))
+    scenario = drill(*plan, brokers=pair, conf={"a": waits}, phases=phases, seeds="1..8")
+    scenario["timing"]["host_boot"] = ["0 s", "60 s"]
+    runs = Answer(session, scenario, "--quiet").result["cells"][0]["runs"]
+    longest = [max(run["rto"]["detailed_stages_ns"].items(), key=lambda stage: stage[1])[0] for run in runs]
+    seed = next(i for i in range(1, len(runs)) if longest[i - 1] != longest[i])
+    answer = Answer(session, None, "d.json", "--seed", f"{seed}..{seed + 1}")
+    session.check("two seeds with different stages do not give one that is short in both",
+                  "spent on: host boot" in answer.text or "spent on: the fault itself" in answer.text,
+                  answer.text + str(longest))
+
+
 def second_masters(session):
     pair = {"a": {}, "a-s": {"role": "slave", "group": "a"}}
     pairs = pair | {"b": {}, "b-s": {"role": "slave", "group": "b"}}
@@ -458,6 +483,6 @@ def neighbours(session):
 
 if __name__ == "__main__":
     sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
-                  overlapping_faults, unrelated_facts, second_masters, slow_sends, shares_of_a_loss,
-                  sizes_of_a_loss, fewer_faults, costs_of_a_fix, torn_properties, costly_changes,
-                  postponed_checks, upgrade, fixed_by_a_release, neighbours))
+                  overlapping_faults, unrelated_facts, longest_stages, second_masters, slow_sends,
+                  shares_of_a_loss, sizes_of_a_loss, fewer_faults, costs_of_a_fix, torn_properties,
+                  costly_changes, postponed_checks, upgrade, fixed_by_a_release, neighbours))

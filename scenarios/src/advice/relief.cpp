@@ -82,7 +82,8 @@ std::string effect_in_words(const Remedies& change, Symptom symptom, const Obser
     return text + fmt::format(", but {} of the acked messages were then lost.",
                               reports::count_text(is.harm.lost));
   if (!delivers_enough(symptom, before, after))
-    text += ", but " + difference_in(Symptom::slowdown, before, after);
+    text += ", but the topic still ran below half of its rate for " +
+            amount_text(Symptom::slowdown, amount_of(Symptom::slowdown, after));
   if (after.fault_took_effect() && before.rto.fault_ns && !after.rto.fault_ns)
     text += ", but writes never resumed";
   if (is.harm.unread) text += ". The store could not be read, so a loss was not checked";

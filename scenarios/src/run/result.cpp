@@ -121,9 +121,20 @@ std::vector<reports::FaultFact> fault_facts(const Cluster& cluster, const faults
 
 // Returns whether SEND_OK waits for a slave, by the masters' configurations and the clients'
 // requests.
-reports::Sends sends(const Cluster& cluster) {
+// After an operator has changed settings, it takes those that the brokers have at the end.
+reports::Sends sends(const Cluster& cluster, const reports::RunResult& run, std::int64_t time_ns) {
   if (std::ranges::none_of(cluster.drill.producers, &ProducerSpec::wait_store_ok)) {
     return reports::Sends::wait_for_nobody;
+  }
+  const auto has_changed_settings = [time_ns](const reports::FaultFact& fault) {
+    return fault.kind == "operator.reconfigure" && fault.began_ns >= 0 && fault.began_ns <= time_ns;
+  };
+  if (std::ranges::any_of(run.faults, has_changed_settings)) {
+    const auto waits = [](const Node* broker) {
+      return broker->conf().ha.copies_awaited(broker->conf().store.behaviour) > 1;
+    };
+    return std::ranges::any_of(cluster.nodes.brokers(), waits) ? reports::Sends::wait_for_slave
+                                                               : reports::Sends::wait_for_nobody;
   }
   for (std::int32_t group = 0; group < std::ssize(cluster.drill.groups); ++group) {
     if (copies_awaited(cluster.drill, cluster.cell, group) > 1)
@@ -139,7 +150,8 @@ reports::RtoReport outage(const Cluster& cluster, const reports::History& histor
   const auto served = reports::first_ack_invoked_after(history, window.fault_ns);
   reports::StageTimes ends = reports::kNoStageEnds;
   if (served) {
-    ends = reports::stage_ends(cluster.events.way_back(), sends(cluster), window.fault_ns, *served);
+    ends = reports::stage_ends(cluster.events.way_back(), sends(cluster, run, *served),
+                               window.fault_ns, *served);
     cluster.deployment->refine_stages(run, fault_ns, *served, ends);
   }
   return reports::measure_rto(history, run.baseline, window, ends);
@@ -179,7 +191,8 @@ reports::DetailedStageTimes detailed_stages(const Cluster& cluster, const report
       cluster.experiment.world().rocketmq && producer != nullptr && producer->through_proxy;
   const reports::StageTimeline timeline = reports::outage_timeline(
       cluster.events.way_back(), run.faults,
-      {fault, served_ns, sends(cluster), through_proxy, producer_back_ns(history, producer, fault)},
+      {fault, served_ns, sends(cluster, run, served_ns), through_proxy,
+       producer_back_ns(history, producer, fault)},
       cluster.deployment->failover_timeline(run, fault.began_ns, served_ns));
   return reports::split_timeline(timeline, begin_ns, served_ns);
 }
@@ -534,7 +547,9 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   run.plan = text_of(plan);
   run.statuses = cluster.recorder.statuses();
   run.health = health_of(cluster, times.settle_ns);
-  run.health.waits_for_slave = sends(cluster) == reports::Sends::wait_for_slave;
+  run.health.waits_for_slave =
+      sends(cluster, run, -1) == reports::Sends::wait_for_slave ||
+      sends(cluster, run, times.settle_ns) == reports::Sends::wait_for_slave;
   run.health.phases = {times.inject_ns, times.hold_ns, times.heal_ns, times.settle_ns};
   run.scope = {parts_lacking(cluster.drill, cluster.cell), differences.compared,
                differences.empty_slaves};
