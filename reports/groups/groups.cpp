@@ -192,11 +192,15 @@ std::vector<std::map<std::uint32_t, GroupSends>> sends_by_group(const History& h
       if (attempt.broker < 0) continue;
       const auto group = static_cast<std::size_t>(history.group_of(attempt));
       reports[group].failed_attempts += attempt.outcome != SendOutcome::acked;
-      // A retry has only what is left of the time-out, so its failure says little about its group.
+      // A retry has only what is left of the time-out, so only its refusal tells about its group.
       const bool served = group == acked_by && acked_in_time(history, send);
       if (&attempt == &send.attempts.front() && !served &&
           !cut_off_by_retry(send, timeouts[group])) {
         sends[group][send.producer].failures_ns.push_back(send.invoked_ns);
+      } else if (&attempt != &send.attempts.front() && !served &&
+                 attempt.outcome == SendOutcome::failed && !attempt.timed_out &&
+                 !attempt.disconnected) {
+        sends[group][send.producer].failures_ns.push_back(send.invoked_ns + attempt.delay_ns);
       }
     }
   }

@@ -237,7 +237,7 @@ std::string end_of_last(const RunResult& run, const LostMessage& message) {
     return "lost with a pod or container";
   const bool none = std::ranges::all_of(
       message.histories, [](const CopyHistory& copy) { return copy.end == CopyEnd::not_received; });
-  return none ? "never in a broker's log" : "truncated by a recovery";
+  return none ? "never in a broker's log" : "truncated in a recovery or to follow a master";
 }
 
 // A flush matters only if a fault or a takeover can discard what it has not covered.

@@ -228,6 +228,26 @@ def unrelated_facts(session):
                   stages["operator_delay"] == 28 * SECOND, str(stages))
 
 
+def two_groups(session):
+    groups = {"a": {}, "b": {}}
+    phases = {"prepare": "120 s", "warm": "12 s", "inject": "3 s", "hold": "70 s"}
+    for release, seconds in (("4.9.4", 10), ("4.9.7", 30), ("5.3.3", 10)):
+        plan = [at(when, {"do": "disk.fill", "on": name, "used": 95, "for": f"{length} s"})
+                for when, name, length in ((1, "a", 60), (20, "b", seconds))]
+        scenario = drill(*plan, brokers=groups, phases=phases, rocketmq=release, seeds="1..6",
+                         producer={"rate": 50})
+        runs = Answer(session, scenario, "--quiet").result["cells"][0]["runs"]
+        outages = [run["groups"][1]["outage_ns"] / SECOND for run in runs]
+        session.check(f"a group of {release} that refuses retries for {seconds} s is down for that time",
+                      min(outages) > seconds - 1, str(outages))
+    pause = at(1, {"do": "process.pause", "on": "a", "for": "30 s"})
+    for other in ({"do": "clock.step", "on": "ns", "by": "1 ms"}, HARMLESS | {"on": "b"}):
+        answer = Answer(session, drill(pause, at(5, other), brokers=groups, phases=phases,
+                                       producer={"rate": 50, "timeout": "10 s"}))
+        session.check(f"{other['do']} in a gap of the writes is not blamed for it",
+                      answer.blame("outage") == ([0], True), answer.text)
+
+
 def longest_stages(session):
     pair = {"a": {}, "b": {"role": "slave"}}
     waits = {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}
@@ -483,6 +503,7 @@ def neighbours(session):
 
 if __name__ == "__main__":
     sys.exit(main(removals, fixed_times, without_faults, fixes, recorded_facts, known_defects, artefacts,
-                  overlapping_faults, unrelated_facts, longest_stages, second_masters, slow_sends,
-                  shares_of_a_loss, sizes_of_a_loss, fewer_faults, costs_of_a_fix, torn_properties,
-                  costly_changes, postponed_checks, upgrade, fixed_by_a_release, neighbours))
+                  overlapping_faults, unrelated_facts, two_groups, longest_stages, second_masters,
+                  slow_sends, shares_of_a_loss, sizes_of_a_loss, fewer_faults, costs_of_a_fix,
+                  torn_properties, costly_changes, postponed_checks, upgrade, fixed_by_a_release,
+                  neighbours))

@@ -129,7 +129,8 @@ TEST(Details, NeedNoChangeOnlyWithoutHarm) {
   EXPECT_TRUE(detail(result, "why").contains("survived without having been flushed"));
   EXPECT_EQ(detail(result, "best change"), "no change is needed");
   result.cells[0].runs.edit()[0].deliveries.skipped = 2;
-  EXPECT_TRUE(detail(result, "why").contains("skipped by a consumer; the cause is unknown"));
+  EXPECT_TRUE(detail(result, "why").contains("skipped by a consumer in a run with"));
+  EXPECT_TRUE(detail(result, "why").contains("; the cause is unknown"));
   EXPECT_EQ(detail(result, "best change"), "none is known");
 }
 

@@ -249,9 +249,21 @@ bool is_other_harm(const reports::Diagnosis& found, const RunResult& whole,
          amount_of(found.symptom, fewer) / 2 > amount_of(found.symptom, whole);
 }
 
-// Fewer faults can keep copies in the final store that the whole run counts as redeliveries.
+// An outage is measured from a fault, so a harmless one can uncover a gap that is there anyway.
+bool has_same_gap(const RunResult& whole, const RunResult& fewer) {
+  if (whole.sends.empty() || fewer.sends.empty() || !fewer.fault_took_effect()) return false;
+  const std::int64_t longest_ns = whole.sends.front().longest_ns;
+  return longest_ns >= amount_of(reports::Symptom::outage, whole) / 2 &&
+         fewer.sends.front().longest_ns >= longest_ns - longest_ns / 10 &&
+         fewer.loss.acked == whole.loss.acked &&
+         fewer.health.sends_failed() == whole.health.sends_failed();
+}
+
 std::int64_t amount_left(reports::Symptom symptom, const RunResult& whole, const RunResult& fewer) {
+  if (symptom == reports::Symptom::outage && has_same_gap(whole, fewer))
+    return amount_of(symptom, whole);
   if (symptom != reports::Symptom::redeliveries) return amount_of(symptom, fewer);
+  // Fewer faults can keep copies in the final store that the whole run counts as redeliveries.
   const std::int64_t copies = std::min(whole.loss.duplicates, fewer.loss.duplicates);
   return std::max<std::int64_t>(fewer.deliveries.again - copies, 0);
 }
