@@ -248,6 +248,20 @@ def two_groups(session):
                       answer.blame("outage") == ([0], True), answer.text)
 
 
+def stale_routes(session):
+    """Without the reset there is no election, and sends wait longer for the paused slave."""
+    brokers = {"a": {}, "b": {"role": "slave"}, "c": {"role": "slave"}}
+    plan = (at(1, {"do": "process.pause", "on": "b", "for": "40 s"}), at(5, {"do": "net.reset", "on": "a"}))
+    scenario = drill(*plan, topology={"name_servers": {"ns": {}}, "controllers": {}, "brokers": brokers},
+                     conf={name: {"allAckInSyncStateSet": True} for name in brokers}, timing={},
+                     phases={"prepare": "120 s", "hold": "60 s"}, producer={"rate": 40})
+    answer = Answer(session, scenario)
+    waited_ns = answer.run["rto"]["detailed_stages_ns"]["route_refresh"]
+    session.check("an outage that waits for a route is not blamed on the slave alone",
+                  waited_ns > answer.run["metrics"]["rto"] / 2 and answer.blame("outage")[0] == [0, 1],
+                  str(answer.found["outage"]) + str(waited_ns))
+
+
 def longest_stages(session):
     pair = {"a": {}, "b": {"role": "slave"}}
     waits = {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}
@@ -506,4 +520,4 @@ if __name__ == "__main__":
                   overlapping_faults, unrelated_facts, two_groups, longest_stages, second_masters,
                   slow_sends, shares_of_a_loss, sizes_of_a_loss, fewer_faults, costs_of_a_fix,
                   torn_properties, costly_changes, postponed_checks, upgrade, fixed_by_a_release,
-                  neighbours))
+                  stale_routes, neighbours))

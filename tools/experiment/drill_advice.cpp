@@ -268,6 +268,18 @@ std::int64_t amount_left(reports::Symptom symptom, const RunResult& whole, const
   return std::max<std::int64_t>(fewer.deliveries.again - copies, 0);
 }
 
+// An outage that mostly waited for a new route is not explained by a run that did not.
+bool lacks_the_stale_route(const RunResult& whole, const RunResult& smallest) {
+  const auto waits_for_route = [](const RunResult& run, std::int64_t parts) {
+    const auto& stages = run.rto.stages_of_longer_outage();
+    return stages && stages->at(static_cast<std::size_t>(reports::DetailedStage::route_refresh)) >
+                         amount_of(reports::Symptom::outage, run) / parts;
+  };
+  return waits_for_route(whole, 2) && !waits_for_route(smallest, 4) &&
+         amount_of(reports::Symptom::outage, smallest) >
+             amount_of(reports::Symptom::outage, whole) / 10 * 11;
+}
+
 void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeats, bool all,
                         reports::DrillResult& result) {
   using enum reports::Symptom;
@@ -284,6 +296,11 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeat
                           symptom == outage || symptom == slowdown || symptom == late,
                           std::bind_front(is_other_harm, diagnosis, std::cref(*run))};
     if (!diagnosis.suspects.empty()) trials.blame = repeats.blame(*cell, *run, measure, is_shown);
+    if (symptom == outage && trials.blame.proof != reports::Blame::Proof::none &&
+        lacks_the_stale_route(*run, repeats.removals_of(*cell, *run).smallest())) {
+      trials.blame = {};
+      diagnosis.root = {reports::Cause::bare_fault, ""};
+    }
     if (trials.blame.proof == reports::Blame::Proof::none) {
       trials.blame = diagnosis.untested_blame();
     } else {

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "engine/config/settings.hpp"
+#include "reports/latency/latency.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/advice/adviser.hpp"
 #include "scenarios/src/explore/trial.hpp"
@@ -27,7 +28,8 @@ bool delivers_enough(Symptom symptom, const reports::RunResult& before,
                      const reports::RunResult& after) {
   constexpr std::int64_t kToleranceNs = 10'000'000'000;
   if (symptom != Symptom::failed_sends && symptom != Symptom::outage) return true;
-  return acks_per_ns(after) * 4 > acks_per_ns(before) * 5 ||
+  const bool waits_longer = sends_of(after, "").longest_ns / 2 > sends_of(before, "").longest_ns;
+  return (!waits_longer && acks_per_ns(after) * 4 > acks_per_ns(before) * 5) ||
          amount_of(Symptom::slowdown, after) <=
              std::max(amount_of(Symptom::slowdown, before) / 4 * 3, kToleranceNs) ||
          amount_of(Symptom::outage, before) == reports::kEndlessOutage;
