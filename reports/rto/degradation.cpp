@@ -33,7 +33,7 @@ void add_failing_time(const History& history, const RtoWindow& window, Degradati
 
 struct Slot {
   std::int64_t acked = 0;
-  std::int64_t longest_ns = -1;  // Of the sends that were held up in it, or -1 if there were none.
+  std::int64_t longest_ns = -1;  // The highest latency of its slow or failed sends, or -1 if none.
 };
 
 // The first and the last slot of a period count for nothing, because it may fill little of them.
