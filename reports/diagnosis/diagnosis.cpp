@@ -386,19 +386,6 @@ Diagnosis of_redeliveries(const RunResult& run, std::int64_t count) {
   return diagnosis;
 }
 
-// The outage is left out, because it has a line of its own in the summary.
-bool breaks_expectation(Symptom symptom, const CellResult& cell) {
-  constexpr auto kSymptoms =
-      std::to_array<std::pair<Metric, Symptom>>({{Metric::send_failed, Symptom::failed_sends},
-                                                 {Metric::send_p99, Symptom::latency},
-                                                 {Metric::duplicates, Symptom::duplicates},
-                                                 {Metric::delivered_again, Symptom::redeliveries}});
-  return std::ranges::any_of(cell.expectations, [&](const ExpectationResult& each) {
-    return each.evaluated() && !each.holds &&
-           std::ranges::contains(kSymptoms, std::pair(each.expectation.metric, symptom));
-  });
-}
-
 }  // namespace
 
 std::optional<Diagnosis> diagnosis_of(Symptom symptom, const RunResult& run) {
@@ -416,8 +403,8 @@ std::optional<Diagnosis> diagnosis_of(Symptom symptom, const RunResult& run) {
           trouble_or(run, TroubleKind::second_master,
                      run.deliveries.gone == 0 ? RootCause{Cause::unknown, ""}
                                               : RootCause{Cause::reused_offsets,
-                                                          "they got the queue offsets of delivered "
-                                                          "messages that were lost"}),
+                                                          "the broker reused the queue offsets of "
+                                                          "delivered messages that were lost"}),
           run);
     case Symptom::failed_sends: return of_failed_sends(run);
     case Symptom::duplicates: return of_duplicates(run, amount);
@@ -439,6 +426,21 @@ std::optional<Diagnosis> diagnosis_of(Symptom symptom, const RunResult& run) {
   }
   if (amount < kOutageNs || was_only_slow(run)) return std::nullopt;
   return of_outage(run, amount);
+}
+
+bool breaks_expectation(Symptom symptom, const CellResult& cell) {
+  constexpr auto kSymptoms =
+      std::to_array<std::pair<Metric, Symptom>>({{Metric::send_failed, Symptom::failed_sends},
+                                                 {Metric::send_p99, Symptom::latency},
+                                                 {Metric::duplicates, Symptom::duplicates},
+                                                 {Metric::delivered_again, Symptom::redeliveries},
+                                                 {Metric::rto, Symptom::outage},
+                                                 {Metric::rto_fault, Symptom::outage},
+                                                 {Metric::rto_client, Symptom::outage}});
+  return std::ranges::any_of(cell.expectations, [&](const ExpectationResult& each) {
+    return each.evaluated() && !each.holds &&
+           std::ranges::contains(kSymptoms, std::pair(each.expectation.metric, symptom));
+  });
 }
 
 Blame Diagnosis::untested_blame() const {
@@ -547,7 +549,9 @@ std::vector<CellDiagnosis> diagnose(const DrillResult& result) {
     if (has_own && !is_own(cell)) continue;
     for (auto run = cell.runs.begin(); run != cell.runs.end(); ++run) {
       for (Diagnosis& diagnosis : diagnose(*run)) {
-        diagnosis.notable = diagnosis.notable || breaks_expectation(diagnosis.symptom, cell);
+        // The outage has a line of its own in the summary.
+        if (diagnosis.symptom != Symptom::outage && breaks_expectation(diagnosis.symptom, cell))
+          diagnosis.notable = true;
         const std::pair rank(diagnosis.notable, amount_of(diagnosis.symptom, *run));
         Worst& known = worst[diagnosis.symptom];
         if (known.cell == nullptr || rank > known.rank)

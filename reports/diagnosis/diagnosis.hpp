@@ -65,6 +65,8 @@ struct CellDiagnosis {
   const RunResult* run = nullptr;
   Diagnosis diagnosis;
 };
+// Returns true if an expectation about the symptom's figure has failed in the cell.
+bool breaks_expectation(Symptom symptom, const CellResult& cell);
 // Returns the worst run for each symptom, of the cells with the user's own settings if there are
 // any. The pointers lead into `result`.
 std::vector<CellDiagnosis> diagnose(const DrillResult& result);

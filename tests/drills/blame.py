@@ -248,18 +248,22 @@ def two_groups(session):
                       answer.blame("outage") == ([0], True), answer.text)
 
 
-def stale_routes(session):
-    """Without the reset there is no election, and sends wait longer for the paused slave."""
+def other_stages(session):
+    """The second fault ends the first one's outage with an election or a restart, which takes time too."""
     brokers = {"a": {}, "b": {"role": "slave"}, "c": {"role": "slave"}}
-    plan = (at(1, {"do": "process.pause", "on": "b", "for": "40 s"}), at(5, {"do": "net.reset", "on": "a"}))
-    scenario = drill(*plan, topology={"name_servers": {"ns": {}}, "controllers": {}, "brokers": brokers},
-                     conf={name: {"allAckInSyncStateSet": True} for name in brokers}, timing={},
-                     phases={"prepare": "120 s", "hold": "60 s"}, producer={"rate": 40})
-    answer = Answer(session, scenario)
-    waited_ns = answer.run["rto"]["detailed_stages_ns"]["route_refresh"]
-    session.check("an outage that waits for a route is not blamed on the slave alone",
-                  waited_ns > answer.run["metrics"]["rto"] / 2 and answer.blame("outage")[0] == [0, 1],
-                  str(answer.found["outage"]) + str(waited_ns))
+    elected = {"topology": {"name_servers": {"ns": {}}, "controllers": {}, "brokers": brokers},
+               "conf": {name: {"allAckInSyncStateSet": True} for name in brokers}}
+    pause = {"do": "process.pause", "for": "40 s"}
+    kill = {"do": "process.kill", "on": "a", "for": "0 s"}
+    for first, second, cluster in ((pause | {"on": "b"}, {"do": "net.reset", "on": "a"}, elected),
+                                   (pause | {"on": "b"}, kill | {"for": "50 s"}, elected),
+                                   (pause | {"on": "a"}, kill, {})):
+        scenario = drill(at(1, first), at(5, second), **cluster, timing={}, producer={"rate": 40},
+                         phases={"prepare": "120 s", "hold": "60 s"}, expect=["rto < 2 s"])
+        answer = Answer(session, scenario)
+        faults, tested = answer.blame("outage")
+        session.check(f"{second['do']} is blamed for the stages that follow it, and the screen says so",
+                      1 in faults and tested and answer.found["outage"]["text"] in answer.text, answer.text)
 
 
 def longest_stages(session):
@@ -435,6 +439,12 @@ def costs_of_a_fix(session):
         answer = Answer(session, scenario)
         session.check(f"a fix says whether it promotes another slave than {target}",
                       "2 slaves" in answer.text and ("not a named one" in answer.text) == says, answer.text)
+    cut = {"do": "net.partition", "on": "a", "traffic": "replication", "for": "25 s"}
+    plan = (at(1, cut), at(20, {"do": "host.destroy", "on": "a"}),
+            at(22, {"do": "operator.promote", "on": "b"}))
+    answer = Answer(session, drill(*plan, brokers={"a": {}, "b": {"role": "slave"}}))
+    session.check("a fix that makes sends wait for a cut-off slave says that more of them fail",
+                  "brokerRole" in answer.changes("loss") and "sends then fail" in answer.text, answer.text)
 
 
 def torn_properties(session):
@@ -520,4 +530,4 @@ if __name__ == "__main__":
                   overlapping_faults, unrelated_facts, two_groups, longest_stages, second_masters,
                   slow_sends, shares_of_a_loss, sizes_of_a_loss, fewer_faults, costs_of_a_fix,
                   torn_properties, costly_changes, postponed_checks, upgrade, fixed_by_a_release,
-                  stale_routes, neighbours))
+                  other_stages, neighbours))

@@ -16,6 +16,7 @@
 #include "tools/batch/runs.hpp"
 #include "tools/experiment/loss_measure.hpp"
 #include "tools/experiment/removals.hpp"
+#include "tools/experiment/symptom_measure.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -213,76 +214,8 @@ void keep_advice(reports::Advice advice, scenarios::Adviser& adviser, const Cell
   result.advice = std::make_shared<reports::Advice>(std::move(advice));
 }
 
-bool is_specific(reports::Cause cause) {
-  return cause != reports::Cause::bare_fault && cause != reports::Cause::unknown;
-}
-
-bool has_facts_for(reports::Cause cause, const RunResult& run) {
-  return !is_specific(cause) || definition_of(cause).has_facts(run);
-}
-
-// The run with the fewest faults can show a cause that the whole run hides. It can also show that
-// the symptom does not need what the whole run has recorded.
-reports::RootCause proved_cause(const reports::Diagnosis& found, const RunResult& whole,
-                                const reports::Blame& blame, const RunResult& smallest) {
-  using enum reports::Cause;
-  const std::optional<reports::Diagnosis> alone = diagnosis_of(found.symptom, smallest);
-  const reports::RootCause plain{blame.sets.empty() ? unknown : bare_fault, ""};
-  if (!alone || blame.proof == reports::Blame::Proof::any_set)
-    return found.root.cause == retries ? found.root : plain;
-  if (alone->root.cause == found.root.cause && found.root.cause != bare_fault)
-    return found.root.cause == unknown && found.root.text.empty() ? plain : found.root;
-  const bool is_alike = amount_of(found.symptom, smallest) / 2 <= amount_of(found.symptom, whole);
-  return is_alike && !alone->root.text.empty() && has_facts_for(alone->root.cause, whole)
-             ? alone->root
-             : plain;
-}
-
-// A fault can prevent a harm that has another cause. If the amount is similar, and the whole run
-// has the facts for that cause too, it is rather the cause of the whole run that is in doubt.
-bool is_other_harm(const reports::Diagnosis& found, const RunResult& whole,
-                   const RunResult& fewer) {
-  const std::optional<reports::Diagnosis> other = diagnosis_of(found.symptom, fewer);
-  if (!other || other->root.cause == found.root.cause) return false;
-  if (!has_facts_for(other->root.cause, whole)) return true;
-  return is_specific(found.root.cause) && is_specific(other->root.cause) &&
-         amount_of(found.symptom, fewer) / 2 > amount_of(found.symptom, whole);
-}
-
-// An outage is measured from a fault, so a harmless one can uncover a gap that is there anyway.
-bool has_same_gap(const RunResult& whole, const RunResult& fewer) {
-  if (whole.sends.empty() || fewer.sends.empty() || !fewer.fault_took_effect()) return false;
-  const std::int64_t longest_ns = whole.sends.front().longest_ns;
-  return longest_ns >= amount_of(reports::Symptom::outage, whole) / 2 &&
-         fewer.sends.front().longest_ns >= longest_ns - longest_ns / 10 &&
-         fewer.loss.acked == whole.loss.acked &&
-         fewer.health.sends_failed() == whole.health.sends_failed();
-}
-
-std::int64_t amount_left(reports::Symptom symptom, const RunResult& whole, const RunResult& fewer) {
-  if (symptom == reports::Symptom::outage && has_same_gap(whole, fewer))
-    return amount_of(symptom, whole);
-  if (symptom != reports::Symptom::redeliveries) return amount_of(symptom, fewer);
-  // Fewer faults can keep copies in the final store that the whole run counts as redeliveries.
-  const std::int64_t copies = std::min(whole.loss.duplicates, fewer.loss.duplicates);
-  return std::max<std::int64_t>(fewer.deliveries.again - copies, 0);
-}
-
-// An outage that mostly waited for a new route is not explained by a run that did not.
-bool lacks_the_stale_route(const RunResult& whole, const RunResult& smallest) {
-  const auto waits_for_route = [](const RunResult& run, std::int64_t parts) {
-    const auto& stages = run.rto.stages_of_longer_outage();
-    return stages && stages->at(static_cast<std::size_t>(reports::DetailedStage::route_refresh)) >
-                         amount_of(reports::Symptom::outage, run) / parts;
-  };
-  return waits_for_route(whole, 2) && !waits_for_route(smallest, 4) &&
-         amount_of(reports::Symptom::outage, smallest) >
-             amount_of(reports::Symptom::outage, whole) / 10 * 11;
-}
-
 void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeats, bool all,
                         reports::DrillResult& result) {
-  using enum reports::Symptom;
   std::vector<reports::CellDiagnosis> diagnoses = reports::diagnose(result);
   // The others can then use the runs of those that the summary shows.
   std::ranges::stable_partition(diagnoses, [](const auto& each) { return each.diagnosis.notable; });
@@ -292,15 +225,9 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, Repeats& repeat
     if (drill_of(experiment, cell_of(experiment, *cell)).brokers.empty()) continue;
     const reports::Symptom symptom = diagnosis.symptom;
     reports::Trials trials{.cell = reports::text_of(cell->id), .seed = run->seed};
-    const Measure measure{std::bind_front(amount_left, symptom, std::cref(*run)),
-                          symptom == outage || symptom == slowdown || symptom == late,
-                          std::bind_front(is_other_harm, diagnosis, std::cref(*run))};
-    if (!diagnosis.suspects.empty()) trials.blame = repeats.blame(*cell, *run, measure, is_shown);
-    if (symptom == outage && trials.blame.proof != reports::Blame::Proof::none &&
-        lacks_the_stale_route(*run, repeats.removals_of(*cell, *run).smallest())) {
-      trials.blame = {};
-      diagnosis.root = {reports::Cause::bare_fault, ""};
-    }
+    const bool is_tested = is_shown || breaks_expectation(symptom, *cell);
+    if (!diagnosis.suspects.empty())
+      trials.blame = repeats.blame(*cell, *run, measure_of(diagnosis, *run), is_tested);
     if (trials.blame.proof == reports::Blame::Proof::none) {
       trials.blame = diagnosis.untested_blame();
     } else {

@@ -13,4 +13,5 @@ command_sources += files(
   'loss_search.cpp',
   'main_job.cpp',
   'removals.cpp',
+  'symptom_measure.cpp',
 )

@@ -265,6 +265,17 @@ reports::Fix fix_of(const Remedies& change, const Observations& before, const Ob
     break;
   }
   for (const Observation& seen : after) {
+    const Observation* const earlier = named(before, seen.name);
+    if (!seen.entry.empty() || earlier == nullptr || seen.harm.stays_down) continue;
+    constexpr std::int64_t kFewSends = 10;
+    const std::int64_t failed = earlier->harm.degradation.failed;
+    if (seen.harm.degradation.failed <= failed + std::max(failed / 4, kFewSends)) continue;
+    fix.caveats.push_back(fmt::format("{} sends then fail (now: {}).",
+                                      reports::count_text(seen.harm.degradation.failed),
+                                      reports::count_text(failed)));
+    break;
+  }
+  for (const Observation& seen : after) {
     if (!seen.entry.empty() || seen.harm.stays_down) continue;
     for (const reports::GroupSummary& group : summarise_groups(seen.result)) {
       if (group.runs_still_down > 0)

@@ -63,8 +63,11 @@ std::string difference_in(Symptom symptom, const RunResult& before, const RunRes
                    : symptom == Symptom::slowdown ? "time below half of the rate"
                                                   : name_of(symptom));
   std::ranges::replace(name, '-', ' ');
-  return fmt::format("{} {} -> {}", name, amount_text(symptom, amount_of(symptom, before)),
-                     amount_text(symptom, amount_of(symptom, after)));
+  const auto text_in = [symptom](const RunResult& run) {
+    const std::int64_t amount = amount_of(symptom, run);
+    return amount == 0 ? "0" : amount_text(symptom, amount);
+  };
+  return fmt::format("{} {} -> {}", name, text_in(before), text_in(after));
 }
 
 std::string effect_in_words(const Remedies& change, Symptom symptom, const Observation& was,
@@ -73,21 +76,23 @@ std::string effect_in_words(const Remedies& change, Symptom symptom, const Obser
   const RunResult& after = is.result.runs.front();
   std::string text =
       fmt::format("{}: {} in the same run", text_of(change), difference_in(symptom, before, after));
+  std::vector<std::string> drawbacks;
   for (const Symptom other : {Symptom::unread, Symptom::skipped, Symptom::failed_sends}) {
     if (other != symptom && amount_of(other, after) > amount_of(other, before))
-      text += ", but " + difference_in(other, before, after);
+      drawbacks.push_back(difference_in(other, before, after));
   }
-  if (is.harm.lost > was.harm.lost && !was.harm.unread)
-    return text + fmt::format(", but lost messages {} -> {}.", reports::count_text(was.harm.lost),
-                              reports::count_text(is.harm.lost));
-  if (is.harm.lost > was.harm.lost)
-    return text + fmt::format(", but {} of the acked messages were then lost.",
-                              reports::count_text(is.harm.lost));
-  if (!delivers_enough(symptom, before, after))
-    text += ", but the topic still ran below half of its rate for " +
-            amount_text(Symptom::slowdown, amount_of(Symptom::slowdown, after));
-  if (after.fault_took_effect() && before.rto.fault_ns && !after.rto.fault_ns)
-    text += ", but writes never resumed";
+  if (is.harm.lost > was.harm.lost) {
+    const std::string lost = reports::count_text(is.harm.lost);
+    drawbacks.push_back(was.harm.unread ? lost + " of the acked messages were then lost"
+                                        : fmt::format("lost messages {} -> {}",
+                                                      reports::count_text(was.harm.lost), lost));
+  } else if (after.fault_took_effect() && before.rto.fault_ns && !after.rto.fault_ns) {
+    drawbacks.emplace_back("writes never resumed");
+  } else if (!delivers_enough(symptom, before, after)) {
+    drawbacks.push_back("the topic still ran below half of its rate for " +
+                        amount_text(Symptom::slowdown, amount_of(Symptom::slowdown, after)));
+  }
+  if (!drawbacks.empty()) text += ", but " + reports::in_a_list(drawbacks);
   if (is.harm.unread) text += ". The store could not be read, so a loss was not checked";
   return text + ".";
 }
