@@ -79,6 +79,7 @@ std::string blame_text(const Blame& blame, const RunResult& run) {
     case Blame::Proof::needed: return sets.front();
     case Blame::Proof::adds: return faults_text(faults, run) + ", each of which adds to it";
     case Blame::Proof::any_set:
+      if (sets.size() == 1) return faults_text(faults, run) + ", which are enough for it";
       return fmt::format("{}, each of which is enough", fmt::join(sets, ", or "));
     case Blame::Proof::first_set: break;
   }

@@ -1,5 +1,7 @@
 #include "reports/loss/explain.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 
@@ -400,7 +402,11 @@ std::string explain_several(const LossMechanism& m) {
   }
   if (!text.empty()) {
     const std::int64_t all = gone(m);
-    text = "; " + counted(all, "message") + (all == 1 ? " was" : " were") + " lost" + text;
+    const std::string head =
+        all < m.lost ? fmt::format("{} of {} lost messages {} gone", count_text(all),
+                                   count_text(m.lost), all == 1 ? "is" : "are")
+                     : counted(all, "message") + (all == 1 ? " was" : " were") + " lost";
+    text = "; " + head + text;
   }
   return (text + unreachable(m)).substr(2);
 }

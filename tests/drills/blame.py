@@ -266,6 +266,32 @@ def other_stages(session):
                       1 in faults and tested and answer.found["outage"]["text"] in answer.text, answer.text)
 
 
+def hidden_faults(session):
+    """Without the second fault, the first one makes as many sends fail."""
+    phases = {"prepare": "120 s", "hold": "70 s"}
+    fill = {"do": "disk.fill", "on": "a", "used": 95, "for": "40 s"}
+    closed = {"do": "operator.wipe-write-permission", "on": "a", "for": "40 s"}
+    kill = {"do": "process.kill", "on": "a", "for": "15 s"}
+    cut = {"do": "net.partition", "on": "a", "for": "25 s"}
+    delay = {"do": "net.delay", "on": "a", "latency": "4 s", "for": "25 s"}
+    for second in (kill, cut, delay):
+        answer = Answer(session, drill(at(2, fill), at(12, second), phases=phases, timing={},
+                                       expect=["send.failed = 0"]))
+        session.check(f"sends that {second['do']} leaves unanswered are not blamed on a full disk alone",
+                      answer.blame("failed-sends") == ([0, 1], True), answer.text)
+    plan = (at(1, closed | {"for": "60 s"}), at(35, {"do": "operator.restart", "on": "a", "for": "1 s"}),
+            at(40, cut | {"on": "b", "for": "10 s"}))
+    answer = Answer(session, drill(*plan, brokers={"a": {}, "b": {}}, phases=phases, timing={},
+                                   producer={"rate": 50}, expect=["send.failed = 0"]))
+    session.check("a step that a restart can replace is not said to add to the failures",
+                  "which are enough" in answer.found["failed-sends"]["text"], answer.text)
+    change = {"do": "operator.reconfigure", "on": "a", "set": {"maxMessageSize": 512}, "for": "0 s"}
+    answer = Answer(session, drill(at(1, change), demands="safety"))
+    session.check("a setting that a step of the drill overwrites is not tried",
+                  answer.found["failed-sends"]["cause"] == "message-too-large" and "Tried" not in answer.text,
+                  answer.text)
+
+
 def longest_stages(session):
     pair = {"a": {}, "b": {"role": "slave"}}
     waits = {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}
@@ -530,4 +556,4 @@ if __name__ == "__main__":
                   overlapping_faults, unrelated_facts, two_groups, longest_stages, second_masters,
                   slow_sends, shares_of_a_loss, sizes_of_a_loss, fewer_faults, costs_of_a_fix,
                   torn_properties, costly_changes, postponed_checks, upgrade, fixed_by_a_release,
-                  other_stages, neighbours))
+                  other_stages, hidden_faults, neighbours))

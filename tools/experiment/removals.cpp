@@ -113,6 +113,16 @@ struct Removals::Search {
     }
     return blamed;
   }
+
+  // Returns true if a fault that `reduce` has removed can take the place of one that it blames.
+  bool has_substitute(const FaultIndices& blamed) {
+    needs_same_cause = true;
+    return std::ranges::any_of(blamed, [this](std::size_t fault) {
+      const Effect effect = effect_of(without(faults_of(removals.whole_), {fault}));
+      only_adds = only_adds || effect == Effect::shrinks;
+      return effect != Effect::shrinks && effect != Effect::goes;
+    });
+  }
 };
 
 Removals::Removals(scenarios::Trial trial, RunResult whole, Run run)
@@ -166,10 +176,12 @@ Blame Removals::blame(const Measure& measure, bool doubts_last_fault, int& budge
                                                                    : faults_of(whole_)}};
   }
   if (!is_other_way) std::ranges::sort(blame.sets);
-  blame.proof = is_other_way            ? Blame::Proof::first_set
-                : blame.sets.size() > 1 ? Blame::Proof::any_set
-                : search.only_adds      ? Blame::Proof::adds
-                                        : Blame::Proof::needed;
+  const bool is_only_enough =
+      blame.sets.size() > 1 || (blame.faults().size() > 1 && search.has_substitute(blame.faults()));
+  blame.proof = is_other_way       ? Blame::Proof::first_set
+                : is_only_enough   ? Blame::Proof::any_set
+                : search.only_adds ? Blame::Proof::adds
+                                   : Blame::Proof::needed;
   return blame;
 }
 

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
+
+#include "reports/diagnosis/failed_sends.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -39,11 +42,32 @@ bool is_other_outage(const RunResult& whole, const RunResult& fewer) {
          steps_in(fewer) == steps_in(whole) && has_other_stages(whole, fewer);
 }
 
+// Counts the failed sends by their response. How a send without one ends depends on the timing.
+std::map<std::string, std::int64_t> failures_in(const RunResult& run) {
+  std::map<std::string, std::int64_t> counts;
+  for (const reports::FailedSends& sends : run.health.failed_sends)
+    counts[got_response(sends) ? sends.status : ""] += sends.count;
+  return counts;
+}
+
+// Returns true if nearly as many sends fail, but a quarter of them or more in another way.
+bool has_other_failures(const RunResult& whole, const RunResult& fewer) {
+  std::map<std::string, std::int64_t> other = failures_in(fewer);
+  std::int64_t same = 0;
+  for (const auto& [status, count] : failures_in(whole)) same += std::min(count, other[status]);
+  const std::int64_t all = whole.health.sends_failed();
+  return fewer.health.sends_failed() >= all - all / 10 && same < all - all / 4;
+}
+
 // A fault can prevent a harm that has another cause. If the amount is similar, and the whole run
 // has the facts for that cause too, it is rather the cause of the whole run that is in doubt.
 bool is_other_harm(const reports::Diagnosis& found, const RunResult& whole,
                    const RunResult& fewer) {
   if (found.symptom == Symptom::outage && is_other_outage(whole, fewer)) return true;
+  const bool is_of_sends = found.symptom == Symptom::failed_sends ||
+                           found.symptom == Symptom::outage || found.symptom == Symptom::slowdown;
+  if (is_of_sends && steps_in(fewer) == steps_in(whole) && has_other_failures(whole, fewer))
+    return true;
   const std::optional<reports::Diagnosis> other = diagnosis_of(found.symptom, fewer);
   if (!other || other->root.cause == found.root.cause) return false;
   if (!has_facts_for(other->root.cause, whole)) return true;

@@ -97,7 +97,8 @@ std::string effect_in_words(const Remedies& change, Symptom symptom, const Obser
   return text + ".";
 }
 
-// Removes the settings of broker.conf and of the producers that would change nothing.
+// Removes the settings of broker.conf and of the producers that would change nothing, also because
+// a step of the drill sets them again.
 Remedies without_present(Remedies change, const Problem& problem, const Trial& trial) {
   const drydock::Settings defaults({}, behaviour_in(problem.drill).release());
   std::erase_if(change, [&](const Remedy& remedy) {
@@ -106,6 +107,10 @@ Remedies without_present(Remedies change, const Problem& problem, const Trial& t
         return trial.scenario.at(place + "/" + remedy.key) == ScenarioText(remedy.value).at("");
       });
     }
+    const auto sets_it = [&remedy](const FaultSpec& step) {
+      return step.parameters.settings.contains(remedy.key);
+    };
+    if (std::ranges::any_of(problem.cell.faults, sets_it)) return true;
     return remedy.of == Remedy::Of::broker_conf &&
            std::ranges::all_of(problem.drill.brokers, [&](const BrokerSpec& broker) {
              const std::string given = trial.scenario.at("/conf/" + broker.name + "/" + remedy.key);
