@@ -78,6 +78,7 @@ std::string blame_text(const Blame& blame, const RunResult& run) {
     case Blame::Proof::none: return faults_text(faults, run) + " (not tested separately)";
     case Blame::Proof::needed: return sets.front();
     case Blame::Proof::adds: return faults_text(faults, run) + ", each of which adds to it";
+    case Blame::Proof::shares: return faults_text(faults, run) + ", each of which has a part in it";
     case Blame::Proof::any_set:
       if (sets.size() == 1) return faults_text(faults, run) + ", which are enough for it";
       return fmt::format("{}, each of which is enough", fmt::join(sets, ", or "));

@@ -455,8 +455,9 @@ std::string Diagnosis::text(const Blame& blame, const RunResult& run) const {
   const std::string faults = blame_text(blame, run);
   const bool is_tested = blame.proof != Blame::Proof::none;
   // A recorded reason is the effect of one of the faults that add to the symptom.
-  const bool is_partial = blame.proof == Blame::Proof::adds && blame.faults().size() > 1 &&
-                          root.cause != Cause::retries;
+  const bool is_partial =
+      (blame.proof == Blame::Proof::adds || blame.proof == Blame::Proof::shares) &&
+      blame.faults().size() > 1 && root.cause != Cause::retries;
   std::string text = root.text.empty()
                          ? what
                          : what + (is_partial ? ", partly because " : ", because ") + root.text;

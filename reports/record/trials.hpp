@@ -23,6 +23,7 @@ struct Blame {
     none,       // The faults only preceded the symptom.
     needed,     // Without any one of them, the symptom is nearly gone.
     adds,       // Without any one of them, the symptom is smaller.
+    shares,     // Each has a part in it, but without one it can be as large and of another kind.
     any_set,    // Each of `sets` has the whole effect by itself.
     first_set,  // The first of `sets` explains the run. Without it, the others harm it in another
                 // way.

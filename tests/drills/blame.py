@@ -1,6 +1,7 @@
 """Causes and fixes come from repeated runs, and artefacts are no symptoms. Prints TAP."""
 
 import json
+import re
 import sys
 
 from command_test import ROOT, main
@@ -279,6 +280,15 @@ def hidden_faults(session):
                                        expect=["send.failed = 0"]))
         session.check(f"sends that {second['do']} leaves unanswered are not blamed on a full disk alone",
                       answer.blame("failed-sends") == ([0, 1], True), answer.text)
+    for restart in (kill, {"do": "operator.restart", "on": "a"}):
+        scenario = drill(at(2, fill | {"for": "60 s"}), at(21, restart | {"for": "0 s"}), phases=phases,
+                         timing={}, expect=["rto < 5 s"])
+        answer = Answer(session, scenario)
+        del scenario["faults"]["plan"][1]
+        alone = Answer(session, scenario, "--quiet").run["metrics"]["rto"]
+        session.check(f"{restart['do']} is not said to add to an outage that is as long without it",
+                      alone >= answer.run["metrics"]["rto"] * 0.9
+                      and not re.search("adds to it|together", answer.found["outage"]["text"]), answer.text)
     plan = (at(1, closed | {"for": "60 s"}), at(35, {"do": "operator.restart", "on": "a", "for": "1 s"}),
             at(40, cut | {"on": "b", "for": "10 s"}))
     answer = Answer(session, drill(*plan, brokers={"a": {}, "b": {}}, phases=phases, timing={},

@@ -158,7 +158,8 @@ std::string needed_in_words(const RunResult& run, const reports::Blame& blame) {
   const reports::FaultIndices faults = blame.faults();
   if (blame.proof == none) return "";
   if (faults.empty()) return "Messages are also lost without any fault.";
-  if (blame.proof == any_set || (blame.proof == adds && faults.size() > 1))
+  if (blame.proof == any_set ||
+      ((blame.proof == adds || blame.proof == shares) && faults.size() > 1))
     return fmt::format("Messages are lost with {}.", blame_text(blame, run));
   const auto is_step = [&run](std::size_t i) { return !run.faults[i].breaks; };
   if (blame.proof == first_set || std::ranges::any_of(faults, is_step))

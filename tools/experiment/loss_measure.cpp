@@ -89,7 +89,7 @@ Measure measure_of_loss(const RunResult& whole) {
   const bool is_traced =
       std::ranges::none_of(shares, [](const auto& each) { return each.first.first.empty(); });
   return {std::bind_front(percent_left, shares), is_traced,
-          std::bind_front(has_other_cause, shares)};
+          std::bind_front(has_other_cause, shares), true};
 }
 
 }  // namespace drydock::cli

@@ -31,8 +31,9 @@ bool is_down(const RunResult& run) {
 
 // What becomes of a symptom in a run with fewer faults.
 enum class Effect : std::uint8_t {
-  grows,  // It gets over three times as large.
-  stays,  // Nine tenths of it, or more.
+  grows,    // It gets over three times as large.
+  stays,    // Nine tenths of it, or more.
+  changes,  // It has another cause, and is not smaller.
   shrinks,
   goes,     // A tenth of it stays, or less.
   hidden,   // The cluster stays down, which hides most symptoms.
@@ -75,6 +76,7 @@ struct Removals::Search {
   std::int64_t amount = measure.amount_in(removals.whole_);
   bool is_proved = true;
   bool only_adds = false;
+  bool only_changes = false;
   bool needs_same_cause = true;
 
   bool has_other_cause(const RunResult& run) const {
@@ -89,10 +91,11 @@ struct Removals::Search {
     // An operator's steps alone have no measured outage, even if their sends fail as before.
     if (measure.needs_a_fault && !run->fault_took_effect() && run->health.sends_failed() > 0)
       return Effect::unknown;
-    if (needs_same_cause && has_other_cause(*run)) return Effect::goes;
     const std::int64_t left = measure.amount_in(*run);
-    if (left / 3 > amount) return Effect::grows;
-    if (left >= amount - amount / 10) return Effect::stays;
+    if (left >= amount - amount / 10) {
+      if (needs_same_cause && has_other_cause(*run)) return Effect::changes;
+      return left / 3 > amount ? Effect::grows : Effect::stays;
+    }
     return left > amount / 10 ? Effect::shrinks : Effect::goes;
   }
 
@@ -109,7 +112,7 @@ struct Removals::Search {
       if (effect == Effect::stays || effect == Effect::grows || effect == Effect::hidden) continue;
       blamed.insert(blamed.begin(), fault);
       is_proved = is_proved && effect != Effect::unknown;
-      only_adds = only_adds || effect == Effect::shrinks;
+      note(effect);
     }
     return blamed;
   }
@@ -119,9 +122,20 @@ struct Removals::Search {
     needs_same_cause = true;
     return std::ranges::any_of(blamed, [this](std::size_t fault) {
       const Effect effect = effect_of(without(faults_of(removals.whole_), {fault}));
-      only_adds = only_adds || effect == Effect::shrinks;
-      return effect != Effect::shrinks && effect != Effect::goes;
+      note(effect);
+      return effect != Effect::changes && effect != Effect::shrinks && effect != Effect::goes;
     });
+  }
+
+  void note(Effect of_blamed) {
+    only_adds = only_adds || of_blamed == Effect::shrinks;
+    only_changes = only_changes || of_blamed == Effect::changes;
+  }
+
+  // Returns what has been shown of each fault of a single set.
+  Blame::Proof proof() const {
+    if (only_changes && (only_adds || !measure.is_of_messages)) return Blame::Proof::shares;
+    return only_adds ? Blame::Proof::adds : Blame::Proof::needed;
   }
 };
 
@@ -178,10 +192,9 @@ Blame Removals::blame(const Measure& measure, bool doubts_last_fault, int& budge
   if (!is_other_way) std::ranges::sort(blame.sets);
   const bool is_only_enough =
       blame.sets.size() > 1 || (blame.faults().size() > 1 && search.has_substitute(blame.faults()));
-  blame.proof = is_other_way       ? Blame::Proof::first_set
-                : is_only_enough   ? Blame::Proof::any_set
-                : search.only_adds ? Blame::Proof::adds
-                                   : Blame::Proof::needed;
+  blame.proof = is_other_way     ? Blame::Proof::first_set
+                : is_only_enough ? Blame::Proof::any_set
+                                 : search.proof();
   return blame;
 }
 

@@ -21,6 +21,8 @@ struct Measure {
   bool needs_a_fault = false;  // If true, a run without a fault has no such figure.
   // If it is set, it returns true for a run that has the symptom for another reason.
   std::function<bool(const reports::RunResult&)> has_other_cause = nullptr;
+  // If true, such a run harms other messages, so it has nothing of this symptom.
+  bool is_of_messages = false;
 };
 
 // The repetitions of one run. Each is made once, and serves all symptoms.

@@ -256,9 +256,7 @@ reports::Fix fix_of(const Remedies& change, const Observations& before, const Ob
   for (const Observation& seen : after) {
     // The main job has a row for skips. A drill's fix must mention them itself.
     const Observation* const earlier = named(before, seen.name);
-    if (!seen.entry.empty() || earlier == nullptr ||
-        seen.harm.skipped <= earlier->harm.skipped + earlier->harm.skipped / 10)
-      continue;
+    if (!seen.entry.empty() || earlier == nullptr || seen.harm.skipped == 0) continue;
     fix.caveats.push_back(fmt::format("Consumers then skip {} (now: {}).",
                                       reports::counted(seen.harm.skipped, "message"),
                                       earlier->harm.skipped));
