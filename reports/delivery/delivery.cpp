@@ -133,10 +133,29 @@ DeliveryChecker::Excuses DeliveryChecker::excuses_of(const History& history,
   return excuses;
 }
 
-std::int64_t DeliveryChecker::count_expired_unread(const History& history,
-                                                   const FinalStore& store) const {
+std::map<DeliveryChecker::ConsumerQueue, std::int64_t> DeliveryChecker::newest_sends(
+    const History& history, std::int64_t until_ns) const {
+  std::map<ConsumerQueue, std::int64_t> newest;
+  for (std::uint64_t key = 1; key < latest_.size(); ++key) {
+    const std::optional<SendRecord> send = history.find(key);
+    if (!send) continue;
+    for (std::size_t i = latest_[key]; i != kNone; i = sightings_[i].earlier) {
+      const Sighting seen = sightings_[i];
+      const ConsumerQueue where{seen.consumer, seen.queue};
+      // A client that reads a queue with several requests at once has no furthest offset.
+      if (seen.at_ns <= until_ns && seen.queue_offset <= furthest_.at(where) &&
+          furthest_.at(where) > 0)
+        newest[where] = std::max(newest[where], send->invoked_ns);
+    }
+  }
+  return newest;
+}
+
+void DeliveryChecker::count_expired_unread(const History& history, const FinalStore& store,
+                                           std::int64_t intact_until_ns, DeliveryReport& report,
+                                           Skips* skips) const {
   const auto has_deleted = [](const MasterLife& life) { return !life.expired.empty(); };
-  if (std::ranges::none_of(store.master_lives, has_deleted)) return 0;
+  if (std::ranges::none_of(store.master_lives, has_deleted)) return;
   const auto missed = [&](const SendRecord& send, std::uint32_t consumer) {
     const AttemptRecord& acked = *History::acked_attempt(send);
     const QueueKey queue{history.group_of(acked), acked.queue_id};
@@ -148,13 +167,24 @@ std::int64_t DeliveryChecker::count_expired_unread(const History& history,
            (start == starts_.end() || send.invoked_ns > start->second.backlog_until_ns) &&
            find(send.key, its_own) == kNone;
   };
-  return std::ranges::count_if(history.sends, [&](const SendRecord& send) {
-    if (History::acked_attempt(send) == nullptr || !has_expired(send, store)) return false;
+  const std::map<ConsumerQueue, std::int64_t> newest = newest_sends(history, intact_until_ns);
+  for (const SendRecord& send : history.sends) {
+    const AttemptRecord* const acked = History::acked_attempt(send);
+    if (acked == nullptr || !has_expired(send, store)) continue;
+    bool is_unread = false;
     for (std::uint32_t consumer = 0; consumer < history.consumers.size(); ++consumer) {
-      if (missed(send, consumer)) return true;
+      if (!missed(send, consumer)) continue;
+      const auto later = newest.find({consumer, {history.group_of(*acked), acked->queue_id}});
+      if (later == newest.end() || later->second <= send.completed_ns ||
+          history.producers.at(send.producer).defers()) {
+        is_unread = true;
+        continue;
+      }
+      ++report.skipped;
+      if (skips != nullptr) skips->emplace(consumer, send.key);
     }
-    return false;
-  });
+    report.expired_unread += is_unread;
+  }
 }
 
 DeliveryReport DeliveryChecker::report(const History& history, const FinalStore& store,
@@ -166,7 +196,9 @@ DeliveryReport DeliveryChecker::report(const History& history, const FinalStore&
     return seen.out_of_order && !excuses.cover({seen.consumer, seen.queue}, seen.queue_offset);
   });
   Awaited awaited;
-  report.expired_unread = count_expired_unread(history, store);
+  // The offset of an expired message is not known, so a permitted loss cannot excuse its skip.
+  count_expired_unread(history, store, may_be_lost ? 0 : moments.no_deletion_until_ns, report,
+                       skips);
   report.rewind_ns = rewind_ns(history, moments.calm_until_ns);
   std::vector<bool> kept(latest_.size());
   std::vector<std::vector<std::uint32_t>> readers;  // By queue.

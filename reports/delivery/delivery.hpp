@@ -33,6 +33,7 @@ class DeliveryChecker {
     // When the judge took the end of the log. What is stored and delivered later is not gone:
     // nobody has looked for it.
     std::int64_t judged_ns = std::numeric_limits<std::int64_t>::max();
+    std::int64_t no_deletion_until_ns = 0;  // No CommitLog file had been deleted by that time.
   };
 
   // The position at which a consumer that skips the backlog has started a queue.
@@ -103,7 +104,13 @@ class DeliveryChecker {
   };
 
   Excuses excuses_of(const History& history, const MayBeLost& may_be_lost) const;
-  std::int64_t count_expired_unread(const History& history, const FinalStore& store) const;
+  // Returns when the latest send was invoked that each consumer got from a queue by that time.
+  std::map<ConsumerQueue, std::int64_t> newest_sends(const History& history,
+                                                     std::int64_t until_ns) const;
+  // An expired message is skipped if a consumer had passed it by `intact_until_ns`.
+  void count_expired_unread(const History& history, const FinalStore& store,
+                            std::int64_t intact_until_ns, DeliveryReport& report,
+                            Skips* skips) const;
   // For each message, the ordered consumers that have not come to it yet.
   using Awaited = std::map<std::uint64_t, std::set<std::uint32_t>>;
   void check_key_order(const History& history, const Awaited& awaited,

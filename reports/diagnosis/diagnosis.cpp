@@ -66,9 +66,14 @@ auto rank_in(const RunResult& run) {
 
 // Returns the largest group of failed sends that can explain an outage or a slowdown. Its cause
 // must be that of half of all such sends.
-std::optional<FailedSends> most_failed_after_faults(const RunResult& run) {
+std::optional<FailedSends> most_failed_after_faults(const RunResult& run, std::int64_t from_ns = 0,
+                                                    std::int64_t until_ns = kEndless) {
   std::vector<FailedSends> all = run.health.failed_sends;
-  std::erase_if(all, [&run](const FailedSends& each) { return is_unrelated_to_faults(each, run); });
+  std::erase_if(all, [&](const FailedSends& each) {
+    // A send without a response ends only with its time-out, which can be after that time.
+    return is_unrelated_to_faults(each, run) || each.last_ns < from_ns ||
+           (got_response(each) && each.first_ns >= until_ns);
+  });
   if (all.empty()) return std::nullopt;
   const FailedSends& most = *std::ranges::max_element(all, {}, rank_in(run));
   const RootCause root = cause_of(most, run);
@@ -267,6 +272,15 @@ std::vector<FailedSends> lasting_failures(const RunResult& run) {
   return all;
 }
 
+// The time of an outage is known if it began with its fault. Other sends cannot explain it then.
+std::optional<FailedSends> most_failed_in_outage(const RunResult& run, std::int64_t outage_ns) {
+  constexpr std::int64_t kFirstAnswersNs = 100'000'000;
+  const std::int64_t since_fault_ns = run.rto.fault_ns.value_or(0);
+  if (since_fault_ns < outage_ns - outage_ns / 10) return most_failed_after_faults(run);
+  const std::int64_t began_ns = run.fault()->began_ns;
+  return most_failed_after_faults(run, began_ns, began_ns + since_fault_ns - kFirstAnswersNs);
+}
+
 Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
   const std::vector<FailedSends> lasting = lasting_failures(run);
   for (const FailedSends& sends : run.health.failed_sends) {
@@ -282,7 +296,7 @@ Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
                      own == lasting.end() ? RootCause() : cause_of(*own, run), {}, run);
   }
   RootCause root;
-  if (const auto most = most_failed_after_faults(run)) root = cause_of(*most, run);
+  if (const auto most = most_failed_in_outage(run, outage_ns)) root = cause_of(*most, run);
   if (root.cause == Cause::bare_fault) root = cause_of_stages(run, outage_ns).value_or(root);
   // The outage is measured from a fault, and has ended by that time.
   std::int64_t until_ns =

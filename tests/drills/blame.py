@@ -302,6 +302,33 @@ def hidden_faults(session):
                   answer.text)
 
 
+def later_troubles(session):
+    phases = {"prepare": "120 s", "hold": "60 s"}
+    for change, bodies in (({"maxMessageSize": 2048}, [{"size": "1 KiB"}, {"size": "3 KiB", "weight": 3}]),
+                           ({"maxMessageSize": 2048}, [{"size": "1 KiB"}, {"size": "3 KiB"}])):
+        plan = (at(0, HARMLESS),
+                at(1, {"do": "operator.reconfigure", "on": "a", "set": change, "for": "0 s"}))
+        answer = Answer(session, drill(*plan, producer={"body": bodies}, phases=phases, timing={},
+                                       expect=["rto < 5 s"]))
+        session.check("refusals after a restart do not explain its outage",
+                      answer.found["outage"]["cause"] != "message-too-large", answer.text)
+    expiry = (at(70, {"do": "clock.step", "on": "a", "by": "100 h"}),
+              at(72, {"do": "operator.free-disk", "on": "a"}))
+    off = at(3, {"do": "host.power-loss", "on": "a", "for": "2 s"})
+    for plan, start, skips in (((off, *expiry), "20 s", True), (expiry, "20 s", False)):
+        scenario = drill(*plan, producer={"rate": 50}, phases=phases, timing={},
+                         brokers={"a": {}, "b": {"role": "slave"}},
+                         conf={"a": {"mappedFileSizeCommitLog": 131072, "flushDiskType": "SYNC_FLUSH"}})
+        scenario["load"]["consumers"] = {"c": {"after": start}}
+        answer = Answer(session, scenario)
+        session.check(f"an expiry after {len(plan) - 2} power losses neither hides nor invents skips",
+                      answer.run["loss"]["expired"] > 0 and (answer.run["verdict"] == "safety") == skips
+                      and ("skipped" in answer.found) == skips, answer.text)
+        if skips:
+            session.check("and it is not blamed for them", answer.blame("skipped") == ([0], True),
+                          answer.text)
+
+
 def longest_stages(session):
     pair = {"a": {}, "b": {"role": "slave"}}
     waits = {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}
@@ -566,4 +593,4 @@ if __name__ == "__main__":
                   overlapping_faults, unrelated_facts, two_groups, longest_stages, second_masters,
                   slow_sends, shares_of_a_loss, sizes_of_a_loss, fewer_faults, costs_of_a_fix,
                   torn_properties, costly_changes, postponed_checks, upgrade, fixed_by_a_release,
-                  other_stages, hidden_faults, neighbours))
+                  other_stages, hidden_faults, later_troubles, neighbours))

@@ -641,7 +641,7 @@ TEST(LossExplanation, ACopyThatABrokerKeepsIsNotGone) {
   RunResult run = run_with_kept_copies();
   const std::string text = explain(mechanism_of({run}));
   EXPECT_TRUE(
-      text.starts_with("3 messages were lost: 1 lost to host.power-loss on h1, 1 never "
+      text.starts_with("3 of 6 lost messages are gone: 1 lost to host.power-loss on h1, 1 never "
                        "in a broker's log, 1 not traced; " +
                        kept))
       << text;

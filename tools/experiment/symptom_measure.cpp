@@ -87,6 +87,11 @@ bool has_same_gap(const RunResult& whole, const RunResult& fewer) {
 
 std::int64_t amount_left(Symptom symptom, const RunResult& whole, const RunResult& fewer) {
   if (symptom == Symptom::outage && has_same_gap(whole, fewer)) return amount_of(symptom, whole);
+  // An expiry can hide a loss, whose messages then count as skipped or unread.
+  if ((symptom == Symptom::skipped || symptom == Symptom::unread) && whole.loss.expired > 0) {
+    const std::int64_t uncovered = std::ssize(fewer.loss.lost) - std::ssize(whole.loss.lost);
+    return amount_of(symptom, fewer) + std::max<std::int64_t>(uncovered, 0);
+  }
   if (symptom != Symptom::redeliveries) return amount_of(symptom, fewer);
   // Fewer faults can keep copies in the final store that the whole run counts as redeliveries.
   const std::int64_t copies = std::min(whole.loss.duplicates, fewer.loss.duplicates);

@@ -157,6 +157,15 @@ reports::RtoReport outage(const Cluster& cluster, const reports::History& histor
   return reports::measure_rto(history, run.baseline, window, ends);
 }
 
+// RocketMQ's own deletions are noticed a little later, in its log.
+std::int64_t no_deletion_until_ns(const reports::Health& health) {
+  using enum reports::TroubleKind;
+  const auto first = std::ranges::find_if(health.troubles, [](const reports::Trouble& each) {
+    return each.kind == expiry || each.kind == forced_deletion;
+  });
+  return first == health.troubles.end() ? 0 : first->first_ns - Duration::s(5).count_ns();
+}
+
 // Returns the producer whose SEND_OK arrived at that time, or null.
 const reports::ProducerRecord* producer_served_at(const reports::History& history,
                                                   std::int64_t acked_ns) {
@@ -602,7 +611,8 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
     run.order = reports::check_order(history, store);
     run.loss.replicas_unequal = differences.records;
     run.deliveries = cluster.recorder.deliveries().report(
-        history, store, {calm_until_ns, times.judge_ns}, may_be_lost, &skips);
+        history, store, {calm_until_ns, times.judge_ns, no_deletion_until_ns(run.health)},
+        may_be_lost, &skips);
     run.deliveries.effects = cluster.recorder.ledger().report();
     if (cluster.events.provenance() == Provenance::full && !run.loss.lost.empty()) {
       reports::trace_copies(history, store_traces(cluster, run.loss.lost), run.faults, fault_ns,
