@@ -11,6 +11,14 @@
 #include "reports/waits/waits.hpp"
 
 namespace drydock::reports {
+namespace {
+
+bool is_of_slave(const WaitFact& wait, const RunResult& run) {
+  const auto broker = std::ranges::find(run.replicas, wait.process, &ReplicaFacts::broker);
+  return broker != run.replicas.end() && is_slave_at(*broker, run, wait.longest_began_ns);
+}
+
+}  // namespace
 
 bool can_delay_sends(const WaitFact& wait, const RunResult& run) {
   // Linux keeps 15 bytes of a thread's name.
@@ -19,8 +27,9 @@ bool can_delay_sends(const WaitFact& wait, const RunResult& run) {
                                        "PullMessage", "QueryMessage", "Timer", "TransactionFlus"});
   const auto broker = std::ranges::find(run.replicas, wait.process, &ReplicaFacts::broker);
   const auto is_worker = [&wait](std::string_view name) { return wait.worker.starts_with(name); };
-  return broker != run.replicas.end() && std::ranges::none_of(kBackground, is_worker) &&
-         (run.health.waits_for_slave || !is_slave_at(*broker, run, wait.longest_began_ns));
+  if (broker == run.replicas.end() || std::ranges::any_of(kBackground, is_worker)) return false;
+  // A slave confirms a copy before it flushes it.
+  return !is_of_slave(wait, run) || (run.health.waits_for_slave && !is_worker("GroupCommit"));
 }
 
 bool can_explain_outage(const WaitFact& wait, const RunResult& run) {
@@ -37,6 +46,10 @@ bool can_explain_outage(const WaitFact& wait, const RunResult& run) {
 }
 
 std::string longest_broker_wait(const RunResult& run, const WaitLimits& limits) {
+  // A master's wait is certain to delay sends, but another slave may stand in for one that waits.
+  const auto rank = [&run](const WaitFact& wait) {
+    return std::pair(!is_of_slave(wait, run), wait.longest_ns);
+  };
   const WaitFact* longest = nullptr;
   for (const WaitFact& wait : run.waits) {
     // Only the time of the longest wait is known, so a later one counts if the others are long too.
@@ -45,7 +58,7 @@ std::string longest_broker_wait(const RunResult& run, const WaitLimits& limits) 
     if (wait.longest_ns < limits.longest_ns || wait.total_ns < limits.total_ns || !is_in_time ||
         !can_delay_sends(wait, run))
       continue;
-    if (longest == nullptr || wait.longest_ns > longest->longest_ns) longest = &wait;
+    if (longest == nullptr || rank(wait) > rank(*longest)) longest = &wait;
   }
   if (longest == nullptr) return "";
   return fmt::format("{} waited up to {} for {}", longest->process,

@@ -406,7 +406,9 @@ std::string explain_several(const LossMechanism& m) {
         all < m.lost ? fmt::format("{} of {} lost messages {} gone", count_text(all),
                                    count_text(m.lost), all == 1 ? "is" : "are")
                      : counted(all, "message") + (all == 1 ? " was" : " were") + " lost";
-    text = "; " + head + text;
+    const std::string& how = m.lost_with.begin()->first;
+    const bool is_one_way = all == m.lost && m.lost_with.size() == 1 && how.starts_with("lost ");
+    text = "; " + head + (is_one_way ? how.substr(how.find(' ')) : text);
   }
   return (text + unreachable(m)).substr(2);
 }

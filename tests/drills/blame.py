@@ -302,6 +302,24 @@ def hidden_faults(session):
                   answer.text)
 
 
+def other_disks(session):
+    hang = {"do": "disk.hang", "on": "a", "for": "8 s"}
+    for names, seconds in (("bc", 40), ("b", 30)):
+        brokers = {"a": {}} | {name: {"role": "slave"} for name in names}
+        conf = {name: {"flushDiskType": "SYNC_FLUSH"} for name in brokers}
+        conf["a"] |= {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}
+        answer = Answer(session, drill(at(1, hang | {"on": "b", "for": f"{seconds} s"}), at(2, hang),
+                                       brokers=brokers, conf=conf, producer={"rate": 50}))
+        session.check(f"the flush of one of {len(names)} slaves does not explain a busy master",
+                      "b waited" not in answer.found["failed-sends"]["text"]
+                      and 1 in answer.blame("failed-sends")[0], answer.text)
+    plan = (at(2, {"do": "disk.fill", "on": "a", "used": 95, "for": "50 s"}),
+            at(12, {"do": "net.partition", "on": "a", "for": "25 s"}))
+    answer = Answer(session, drill(*plan, phases={"prepare": "120 s", "hold": "70 s"}, expect=["rto < 5 s"]))
+    session.check("a fault within an outage that does not change its length is not blamed for it",
+                  answer.blame("outage") == ([0], True), answer.text)
+
+
 def later_troubles(session):
     phases = {"prepare": "120 s", "hold": "60 s"}
     for change, bodies in (({"maxMessageSize": 2048}, [{"size": "1 KiB"}, {"size": "3 KiB", "weight": 3}]),
@@ -593,4 +611,5 @@ if __name__ == "__main__":
                   overlapping_faults, unrelated_facts, two_groups, longest_stages, second_masters,
                   slow_sends, shares_of_a_loss, sizes_of_a_loss, fewer_faults, costs_of_a_fix,
                   torn_properties, costly_changes, postponed_checks, upgrade, fixed_by_a_release,
-                  other_stages, hidden_faults, later_troubles, neighbours))
+                  other_stages, hidden_faults, other_disks, later_troubles,
+                  neighbours))

@@ -64,8 +64,13 @@ bool has_other_failures(const RunResult& whole, const RunResult& fewer) {
 bool is_other_harm(const reports::Diagnosis& found, const RunResult& whole,
                    const RunResult& fewer) {
   if (found.symptom == Symptom::outage && is_other_outage(whole, fewer)) return true;
-  const bool is_of_sends = found.symptom == Symptom::failed_sends ||
-                           found.symptom == Symptom::outage || found.symptom == Symptom::slowdown;
+  // A fault that leaves the length of an outage unchanged has only hidden what lasts all that time.
+  const std::int64_t amount = amount_of(found.symptom, whole);
+  const bool has_other_length = std::abs(amount_of(found.symptom, fewer) - amount) > amount / 50;
+  const bool is_of_sends =
+      found.symptom == Symptom::failed_sends ||
+      ((found.symptom == Symptom::outage || found.symptom == Symptom::slowdown) &&
+       has_other_length);
   if (is_of_sends && steps_in(fewer) == steps_in(whole) && has_other_failures(whole, fewer))
     return true;
   const std::optional<reports::Diagnosis> other = diagnosis_of(found.symptom, fewer);
@@ -117,8 +122,9 @@ reports::RootCause proved_cause(const reports::Diagnosis& found, const RunResult
     return found.root.cause == retries ? found.root : plain;
   // The reason of an outage with other stages need not be that of this one.
   if (found.symptom == Symptom::outage && has_other_stages(whole, smallest)) return plain;
+  // The whole run's text can have the facts of a fault that was ruled out, such as another disk.
   if (alone->root.cause == found.root.cause && found.root.cause != bare_fault)
-    return found.root.cause == unknown && found.root.text.empty() ? plain : found.root;
+    return alone->root.cause == unknown && alone->root.text.empty() ? plain : alone->root;
   const bool is_alike = amount_of(found.symptom, smallest) / 2 <= amount_of(found.symptom, whole);
   return is_alike && !alone->root.text.empty() && has_facts_for(alone->root.cause, whole)
              ? alone->root
