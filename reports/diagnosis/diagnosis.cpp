@@ -340,12 +340,16 @@ Diagnosis of_duplicates(const RunResult& run, std::int64_t count) {
     return diagnosis;
   }
   // Sends that had ended before the first fault were not retried because of it.
-  const RootCause root =
-      defers && !sends_met_fault && run.fault_took_effect()
-          ? RootCause{Cause::stale_offsets,
-                      "the broker released delayed or transactional messages again from an older "
-                      "saved offset"}
-          : RootCause{Cause::unknown, ""};
+  RootCause root{Cause::unknown, ""};
+  if (defers && !sends_met_fault && run.fault_took_effect()) {
+    if (!run.deferred.transactions) {
+      root = {Cause::stale_offsets,
+              "the broker released delayed messages again from an older saved offset"};
+    } else if (!run.deferred.delays) {
+      root = {Cause::bare_fault,
+              "the broker committed transactions again whose outcome it had not kept"};
+    }
+  }
   Diagnosis diagnosis = explained(Symptom::duplicates, what, root, run);
   diagnosis.notable = many;
   return diagnosis;

@@ -52,9 +52,10 @@ RootCause cause_of(const Trouble& trouble, const RunResult& run) {
       return {Cause::failed_start, fmt::format("{} started only without {}", broker, detail),
               false};
     case TroubleKind::second_master:
-      return {Cause::second_master,
-              fmt::format("{} was still running as a master after {} was promoted", broker, detail),
-              false};
+      return {
+          Cause::second_master,
+          fmt::format("{} was still running as a master after {} had become one", broker, detail),
+          false};
     case TroubleKind::diverged_slave:
       return {
           Cause::diverged_slave,

@@ -201,7 +201,8 @@ std::string best_fix_in_words(const Advice& advice) {
   for (const BriefNote& note : costs_of(*fix)) text += " " + note.text;
   for (const std::string& sentence : fix->caveats) text += " " + sentence;
   if (!fix->needs_code) return text;
-  return "No setting prevents this loss, which needs a change in RocketMQ's code. In Drydock's "
+  return "No setting or release that was tried prevents this loss. The best change is one of "
+         "RocketMQ's code. In Drydock's "
          "model, " +
          text;
 }

@@ -302,6 +302,18 @@ def hidden_faults(session):
                   answer.text)
 
 
+def repeated_releases(session):
+    """The outcome of a transaction is kept in a topic, and the progress of a delay level in a file."""
+    kill = at(2, {"do": "process.kill", "on": "a", "for": "1 s"})
+    for kind, cause in (({"transaction": {}}, "fault"), ({"delay_level": 1}, "stale-offsets")):
+        scenario = drill(kill, producer={"rate": 40, **kind}, expect=["duplicates = 0"])
+        scenario["load"]["consumers"] = {"c": {}}
+        scenario["phases"]["hold"] = "90 s"
+        answer = Answer(session, scenario)
+        session.check(f"the copies of a producer with {kind} have the cause {cause}",
+                      answer.found["duplicates"]["cause"] == cause, answer.text)
+
+
 def other_disks(session):
     hang = {"do": "disk.hang", "on": "a", "for": "8 s"}
     for names, seconds in (("bc", 40), ("b", 30)):
@@ -612,4 +624,4 @@ if __name__ == "__main__":
                   slow_sends, shares_of_a_loss, sizes_of_a_loss, fewer_faults, costs_of_a_fix,
                   torn_properties, costly_changes, postponed_checks, upgrade, fixed_by_a_release,
                   other_stages, hidden_faults, other_disks, later_troubles,
-                  neighbours))
+                  repeated_releases, neighbours))

@@ -117,7 +117,7 @@ reports::RootCause proved_cause(const reports::Diagnosis& found, const RunResult
                                 const reports::Blame& blame, const RunResult& smallest) {
   using enum Cause;
   const std::optional<reports::Diagnosis> alone = diagnosis_of(found.symptom, smallest);
-  const reports::RootCause plain{blame.sets.empty() ? unknown : bare_fault, ""};
+  reports::RootCause plain{blame.sets.empty() ? unknown : bare_fault, ""};
   if (!alone || blame.proof == reports::Blame::Proof::any_set)
     return found.root.cause == retries ? found.root : plain;
   // The reason of an outage with other stages need not be that of this one.
