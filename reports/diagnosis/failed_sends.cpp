@@ -79,7 +79,10 @@ RootCause cause_of_missing_copy(const FailedSends& sends, const RunResult& run) 
       !any_fault(suspects_until(run, sends.last_ns), run, &FaultFact::breaks)) {
     return {Cause::cold_start, "the load began before a slave had connected", false};
   }
-  return root.value_or(RootCause{Cause::missing_copy, "too few slaves confirmed a copy in time"});
+  return root.value_or(
+      RootCause{Cause::missing_copy, sends.status == "slave-not-available"
+                                         ? "too few slaves were available"
+                                         : "too few slaves confirmed a copy in time"});
 }
 
 RootCause cause_of_waiting(Cause cause, const FailedSends& sends, const RunResult& run) {

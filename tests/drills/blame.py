@@ -302,6 +302,20 @@ def hidden_faults(session):
                   answer.text)
 
 
+def roles(session):
+    """Without the first fault, the second one would hit the first master."""
+    brokers = {"a": {}, "b": {"role": "slave"}, "c": {"role": "slave"}}
+    topology = {"name_servers": {"ns": {}}, "controllers": {}, "brokers": brokers}
+    for kind in ("process.kill", "host.power-loss", "net.partition"):
+        plan = [at(when, {"do": kind, "on": "role:master", "for": "15 s"}) for when in (1, 60)]
+        answer = Answer(session, drill(*plan, topology=topology, expect=["rto < 1 s"], demands="safety",
+                                       phases={"prepare": "120 s", "hold": "60 s"}))
+        targets = {fault["target"] for fault in answer.run["faults"]}
+        session.check(f"a {kind} of the second master is not said to be enough",
+                      len(targets) == 2 and answer.blame("outage")[1]
+                      and "is enough" not in str(answer.result["findings"]), answer.text)
+
+
 def repeated_releases(session):
     """The outcome of a transaction is kept in a topic, and the progress of a delay level in a file."""
     kill = at(2, {"do": "process.kill", "on": "a", "for": "1 s"})
@@ -624,4 +638,4 @@ if __name__ == "__main__":
                   slow_sends, shares_of_a_loss, sizes_of_a_loss, fewer_faults, costs_of_a_fix,
                   torn_properties, costly_changes, postponed_checks, upgrade, fixed_by_a_release,
                   other_stages, hidden_faults, other_disks, later_troubles,
-                  repeated_releases, neighbours))
+                  repeated_releases, roles, neighbours))

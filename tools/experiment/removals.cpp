@@ -29,6 +29,17 @@ bool is_down(const RunResult& run) {
   return !run.loss.read || (run.fault_took_effect() && writes_stayed_down(run));
 }
 
+// Without an earlier fault, a role can belong to another process than the one that an answer names.
+void keep_target(std::size_t index, const FaultIndices& kept, const RunResult& whole,
+                 faults::Selector& on) {
+  const reports::FaultFact& fault = whole.faults.at(index);
+  const FaultIndices earlier = suspects_until(whole, fault.began_ns - 1, reports::Suspects::all);
+  const std::string name = fault.target.substr(0, fault.target.find(" from "));
+  if (on.by == faults::Selector::By::role && !without(earlier, kept).empty() && !name.empty() &&
+      !name.contains(", "))
+    on = {faults::Selector::By::name, name};
+}
+
 // What becomes of a symptom in a run with fewer faults.
 enum class Effect : std::uint8_t {
   grows,    // It gets over three times as large.
@@ -48,6 +59,7 @@ scenarios::Trial with_only(const FaultIndices& kept, scenarios::Trial trial,
   std::vector<faults::Fault> rest;
   for (const std::size_t i : kept) {
     faults::Fault& fault = rest.emplace_back(trial.plan.faults.at(i));
+    keep_target(i, kept, whole, fault.on);
     // The loader refuses a fault that outlasts the phases, and heal ends it in any case.
     if (fault.lasts && fault.lasts->count_ns() > phases.heal_ns - phases.inject_ns)
       fault.lasts.reset();
