@@ -258,7 +258,7 @@ std::vector<Remedies> all_proposals_for(const Problem& problem) {
     if (!std::ranges::contains(all, upgrade)) all.push_back(std::move(upgrade));
   }
   // This can leave a group without writes, so an upgrade is better.
-  offer(master.ha.controller_mode && copies > 1 && master.ha.in_sync_replicas < 2, "inSyncReplicas",
+  offer(master.ha.is_elected() && copies > 1 && master.ha.in_sync_replicas < 2, "inSyncReplicas",
         "2");
   for (int i = 0; i < static_cast<int>(BehaviourSwitch::count_); ++i) {
     const auto which = static_cast<BehaviourSwitch>(i);
