@@ -39,6 +39,9 @@ class Kernel : public Executor {
   // Events of one instant are perturbed in another way from now on: see RandomStream::reseed.
   void reseed(std::uint64_t branch) { perturbation_.reseed(branch); }
 
+  // Streams that are made from now on belong to this seed. Those that exist are not changed.
+  void change_seed(std::uint64_t seed) { options_.seed = seed; }
+
   // Queues an entry for virtual time `time` (now, if that has passed).
   void at(Wakeup& wakeup, std::int64_t time) { queue_.insert(wakeup, time < now_ ? now_ : time); }
   void after(Wakeup& wakeup, Duration delay) { at(wakeup, now_ + delay.count_ns()); }

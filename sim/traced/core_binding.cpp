@@ -42,10 +42,14 @@ void CoreBinding::bind(pid_t thread, int core) {
 }
 
 CoreBinding::CoreBinding() {
-  if (sched_getaffinity(0, sizeof allowed_, &allowed_) == 0) bind(0, sched_getcpu());
+  if (sched_getaffinity(0, sizeof allowed_, &allowed_) == 0) tighten();
 }
 
-CoreBinding::~CoreBinding() { sched_setaffinity(0, sizeof allowed_, &allowed_); }
+CoreBinding::~CoreBinding() { loosen(); }
+
+void CoreBinding::loosen() const { sched_setaffinity(0, sizeof allowed_, &allowed_); }
+
+void CoreBinding::tighten() { bind(0, sched_getcpu()); }
 
 void CoreBinding::review() {
   if (++calls_ % kStopsPerReview != 0) return;

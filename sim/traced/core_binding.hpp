@@ -22,6 +22,9 @@ class CoreBinding {
   CoreBinding(const CoreBinding&) = delete;
   CoreBinding& operator=(const CoreBinding&) = delete;
 
+  // Lets the thread use all its cores, until `tighten`. A fork then starts on an idle one.
+  void loosen() const;
+  static void tighten();
   // Call it at each stop.
   void review();
 

@@ -134,16 +134,6 @@ Child::Child(const Executable& executable, int shared_memory) {
                            +launch.failed_call, std::strerror(launch.error), +launch.remedy)};
 }
 
-// It has inherited PTRACE_O_EXITKILL, so it dies with the tracer.
-Child::Child(pid_t started) : id_(started) {
-  if (setpgid(id_, id_) == 0) return;
-  const int error = errno;
-  ::kill(id_, SIGKILL);
-  waitpid(id_, nullptr, __WALL);
-  errno = error;
-  check_real(false, "setpgid");
-}
-
 void Child::kill() {
   const pid_t id = std::exchange(id_, 0);
   siginfo_t state;

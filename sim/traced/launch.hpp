@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/traced/errors.hpp"
+#include "sim/traced/listed.hpp"
 
 namespace drydock::sim::traced {
 
@@ -27,18 +28,20 @@ struct Executable {
 };
 
 // A traced child in a process group of its own. It also dies with the thread that has started it.
-class Child {
+class Child : public Listed<Child> {
  public:
   // The child stops with SIGTRAP before its first instruction. All other signals are blocked. If
   // Linux refuses the executable, this throws its CallError.
   Child(const Executable& executable, int shared_memory);
-  // Takes a process that a traced one has started, and that has stopped.
-  explicit Child(pid_t started);
+  // Takes a process that a traced one has started, and that has stopped in a group of its own. It
+  // has inherited PTRACE_O_EXITKILL, so it dies with the tracer.
+  explicit Child(pid_t started) : id_(started) {}
   ~Child() { kill(); }
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
 
   pid_t id() const { return id_; }
+  void take_copy(pid_t copy) { id_ = copy; }
   // Returns when all of its threads are gone.
   void kill();
 

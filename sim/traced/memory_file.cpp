@@ -1,7 +1,5 @@
 #include "sim/traced/memory_file.hpp"
 
-#include <fmt/format.h>
-
 #include "sim/traced/process.hpp"
 
 namespace drydock::sim::traced {
@@ -13,13 +11,7 @@ constexpr Word kWrittenBytesMax = Word{4} << 30;
 }  // namespace
 
 MemoryObject::MemoryObject(HostTables& host, mode_t its_permissions)
-    : permissions(its_permissions),
-      memory_(memfd_create("drydock-shared", MFD_CLOEXEC), "memfd_create"),
-      inode_(++host.last_inode) {}
-
-std::string MemoryObject::real_path() const {
-  return fmt::format("/proc/{}/fd/{}", getpid(), descriptor());
-}
+    : permissions(its_permissions), inode_(++host.last_inode) {}
 
 void MemoryObject::resize(Word size) {
   fail_if(size < 0, EINVAL);

@@ -15,7 +15,7 @@ class MemoryObject {
 
   int descriptor() const { return memory_.get(); }
   // Returns a name by which a child of the tracer can open it.
-  std::string real_path() const;
+  std::string real_path() const { return path_of_own(descriptor()); }
   Word size() const { return size_; }
   void resize(Word size);
   void write(Word offset, const SharedBytes& bytes);
@@ -26,7 +26,7 @@ class MemoryObject {
   const std::shared_ptr<RangeLocks> locks = std::make_shared<RangeLocks>();
 
  private:
-  RealDescriptor memory_;
+  SharedMemory memory_;
   ino_t inode_;
   Word size_ = 0;
 };

@@ -12,7 +12,7 @@
 
 namespace drydock::sim::traced {
 
-struct ProcessTree final : Program {
+struct ProcessTree final : Program, Listed<ProcessTree> {
   // Each process is a real one, so these limits protect the real machine. The first is well above
   // the 100 connections that PostgreSQL allows by default. The second is about a minute of CPU
   // time.

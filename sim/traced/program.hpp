@@ -10,6 +10,8 @@
 //   host_tables             what the programs of one host share
 //   calls/                  the table of system calls, with one file for each family
 //   launch, filter, tracee  the real process: its start, its seccomp filter, and ptrace
+//   gadget                  system calls that the tracer makes inside a program
+//   snapshot*               copies of the simulator with all its programs
 //   posted_calls            cheaper stops for frequent calls
 //   core_binding            the real core on which all of this runs
 //   watchdog, spin          threads that run without a system call

@@ -7,6 +7,7 @@
 #include <cstddef>
 
 #include "sim/traced/errors.hpp"
+#include "sim/traced/listed.hpp"
 
 namespace drydock::sim::traced {
 
@@ -23,6 +24,17 @@ class RealDescriptor {
  private:
   int number_;
 };
+
+// A file in memory, which programs can map. Each branch of a snapshot gets a copy of it.
+class SharedMemory : public RealDescriptor, public Listed<SharedMemory> {
+ public:
+  SharedMemory() : RealDescriptor(memfd_create("drydock", MFD_CLOEXEC), "memfd_create") {}
+};
+
+// Returns a name by which a program can open a descriptor of the tracer.
+inline std::string path_of_own(int descriptor) {
+  return "/proc/" + std::to_string(getpid()) + "/fd/" + std::to_string(descriptor);
+}
 
 class RealMapping {
  public:

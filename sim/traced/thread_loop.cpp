@@ -3,6 +3,7 @@
 #include <asm/prctl.h>
 #include <fmt/format.h>
 
+#include "sim/host/host.hpp"
 #include "sim/traced/calls/table.hpp"
 #include "sim/traced/embedded.hpp"
 #include "sim/traced/process_tree.hpp"
@@ -74,6 +75,11 @@ class ThreadLoop {
   // with the number of stops, so that a long run gets only a few more of these delays.
   void maybe_preempt() {
     RandomStream& random = process_.random;
+    // When a run changes its seed, the odds start again, so that each seed has another schedule.
+    if (const std::uint64_t seed = kernel_.seed(); std::exchange(seed_, seed) != seed) {
+      random.reseed(seed);
+      turns_ = 0;
+    }
     if (process_.tree.thread_count == 1 ||
         !random.chance(kPreemptions, 2 * kPreemptions + turns_++))
       return;
@@ -260,6 +266,8 @@ class ThreadLoop {
   Mappings& mappings_;
   SpinDetector runner_;
   ThreadLog log_;
+  const Kernel& kernel_ = process_.owner.host().kernel();
+  std::uint64_t seed_ = kernel_.seed();
   // Whether the real kernel handles the latest stop. An injected call would lose that stop, so the
   // thread then continues at once.
   bool passes_ = false;

@@ -11,36 +11,14 @@
 
 #include <filesystem>
 
+#include "engine/types/present.hpp"
 #include "sim/traced/embedded.hpp"
 
 namespace drydock::sim::traced {
 namespace {
 
-// It makes %ebx calls, or fewer if one fails. The first is in the registers, and the others are on
-// the stack. A last call returns to the tracer; a breakpoint would change the handling of SIGTRAP.
-constexpr std::array<std::uint8_t, 32> kGadget = {
-    0x0f, 0x05,                          // 0: syscall
-    0x48, 0x85, 0xc0, 0x78, 0x10,        // test %rax, %rax; js 1f
-    0xff, 0xcb, 0x74, 0x0c,              // dec %ebx; jz 1f
-    0x58, 0x5f, 0x5e, 0x5a,              // pop %rax, %rdi, %rsi and %rdx
-    0x41, 0x5a, 0x41, 0x58, 0x41, 0x59,  // pop %r10, %r8 and %r9
-    0xeb, 0xe9,                          // jmp 0b
-    0x48, 0x97,                          // 1: xchg %rax, %rdi
-    0xb8, 0,    0,    0,    0,           // mov $SYS_read, %eax
-    0x0f, 0x05,                          // syscall
-};
-constexpr std::size_t kBatchCallsMax = 64;
 constexpr unsigned kCodeSegment64 = 0x33;
-constexpr const char* kKilledFromOutside =
-    "the real process was killed from outside the simulator; check this machine's free memory";
 constexpr const char* kArgumentInMapping = "with a name or a structure inside a mapped file";
-
-template <class Address, class Data>
-void trace(int request, pid_t thread, Address address, Data data) {
-  if (syscall(SYS_ptrace, request, thread, address, data) >= 0) return;
-  if (errno == ESRCH) throw GiveUp{kKilledFromOutside};
-  check_real(false, "ptrace");
-}
 
 // Turns a posted call into an ordinary stop at its site.
 void leave_stub(RealThread& thread) {
@@ -59,10 +37,6 @@ void bring_to_own_core(RealThread& thread) {
   if (std::exchange(thread.core, core) != core) CoreBinding::bind(thread.id, core);
 }
 
-std::string path_of_own(int descriptor) {
-  return fmt::format("/proc/{}/fd/{}", getpid(), descriptor);
-}
-
 }  // namespace
 
 SharedBytes random_bytes(RandomStream& random, Word count) {
@@ -73,7 +47,6 @@ SharedBytes random_bytes(RandomStream& random, Word count) {
 
 Tracee::Tracee(Tracer& tracer, const Executable& executable, RandomStream& random)
     : tracer_(tracer),
-      shared_(memfd_create("drydock", MFD_CLOEXEC), "memfd_create"),
       fixed_(shared_.get(), 0, kFixedBytes + kAllStubsBytes),
       child_(executable, shared_.get()),
       posted_(fixed_.data()) {
@@ -82,7 +55,7 @@ Tracee::Tracee(Tracer& tracer, const Executable& executable, RandomStream& rando
   // Linux sends another signal if it fails to load the executable at a late stage.
   if (const int status = wait_for(first_); WSTOPSIG(status) != SIGTRAP)
     throw Died{WSTOPSIG(status)};
-  trace(PTRACE_SETOPTIONS, first_.id, 0L, long{PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP});
+  trace(PTRACE_SETOPTIONS, first_.id, 0L, kTraceOptions);
   trace(PTRACE_GETREGS, first_.id, 0L, &first_.registers);
   if (first_.registers.cs != kCodeSegment64)
     throw GiveUp{executable.path + " is a 32-bit program; build it for x86-64"};
@@ -95,7 +68,6 @@ Tracee::Tracee(Tracer& tracer, const Executable& executable, RandomStream& rando
 // The copy is a child of the tracer, so the real kernel reports nothing about it to the program.
 Tracee::Tracee(Tracee& parent, RealThread& thread)
     : tracer_(parent.tracer_),
-      shared_(memfd_create("drydock", MFD_CLOEXEC), "memfd_create"),
       fixed_(shared_.get(), 0, kFixedBytes + kAllStubsBytes),
       first_(parent.start_copy(thread, CLONE_PARENT | SIGCHLD)),
       child_(first_.id),
@@ -170,6 +142,12 @@ void Tracee::map_fixed_pages() {
   gadget_ = kGadgetPage;
 }
 
+void Tracee::take_copy(pid_t copy) {
+  first_.id = first_.process = copy;
+  first_.core = -1;
+  child_.take_copy(copy);
+}
+
 ClockPage& Tracee::clock_page() const {
   return *reinterpret_cast<ClockPage*>(fixed_.data() + (kClockPage - kGadgetPage));
 }
@@ -228,7 +206,7 @@ Stop Tracee::run(RealThread& thread, int request, int signal) {
   posted_.forget();
   int status = 0;
   {
-    const Watchdog::Running running(tracer_.watchdog, thread.process, thread.id);
+    const Watchdog::Running running(present(tracer_.watchdog), thread.process, thread.id);
     trace(request, thread.id, 0L, long{signal});
     status = wait_for(thread);
   }
@@ -299,41 +277,21 @@ user_fpregs_struct Tracee::vector_registers(const RealThread& thread) const {
 }
 
 Word Tracee::run_batch(RealThread& thread, std::span<const InjectedCall> calls) {
-  ENSURE(!calls.empty() && calls.size() <= kBatchCallsMax);
-  const auto& [number, arguments, may_fail] = calls.front();
-  Word* list = reinterpret_cast<Word*>(fixed_.data() + (kBatchPage - kGadgetPage));
-  for (const InjectedCall& call : calls.subspan(1)) {
-    *list = call.number;
-    list = std::ranges::copy(call.arguments, list + 1).out;
-  }
   leave_stub(thread);
   thread.edit();
   RealThread borrowed = thread;
   user_regs_struct& registers = borrowed.registers;
-  registers.rip = gadget_;
-  registers.rsp = kBatchPage;
-  registers.rbx = calls.size();
-  registers.rax = number;
-  std::tie(registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9) =
-      std::tuple_cat(arguments);
+  aim_at_gadget(registers, gadget_, calls, fixed_.data());
   std::vector<siginfo_t> held;  // No handler may run on top of the gadget.
   for (;;) {
     const Stop stop = resume(borrowed);
     if (stop == Stop::call && registers.rip == gadget_ + kGadget.size()) break;
     if (stop != Stop::signal) continue;
-    if (!was_queued(signal_))
-      throw GiveUp{"the program has removed the tracer's pages from its memory"};
+    if (!was_queued(signal_)) throw GiveUp{kPagesRemoved};
     held.push_back(signal_);
   }
   for (const siginfo_t& signal : held) queue_signal(thread, Receiver::thread, signal);
-  const auto result = static_cast<Word>(registers.rdi);
-  if (result < 0) {
-    const InjectedCall& failed = calls[calls.size() - registers.rbx];
-    const std::string name = call_name(failed.number);
-    errno = static_cast<int>(-result);
-    check_real(failed.may_fail, name.c_str());
-  }
-  return result;
+  return result_of_gadget(registers, calls);
 }
 
 Word Tracee::inject_deferred(RealThread& thread) {
@@ -373,7 +331,10 @@ RealThread Tracee::start_copy(RealThread& thread, Word flags) {
   RealThread copy{
       .id = id, .process = thread.process, .registers = thread.registers, .edited = true};
   if (std::exchange(stopped_early_, 0) != id) wait_for(copy);
-  if ((flags & CLONE_THREAD) == 0) copy.process = id;
+  if ((flags & CLONE_THREAD) != 0) return copy;
+  // After a snapshot, the tracer is not the parent, and so could not change the group.
+  inject_uncounted(id, {SYS_setpgid});
+  copy.process = id;
   return copy;
 }
 
@@ -405,12 +366,16 @@ void Tracee::replace_signal(const RealThread& thread, const siginfo_t& signal) c
 void Tracee::queue_signal(const RealThread& thread, Receiver receiver, siginfo_t signal) {
   ENSURE(thread.process > 0);
   ++queued_signals_;
+  send_queued(thread.process, thread.id, receiver, signal);
+}
+
+void Tracee::send_queued(pid_t process, pid_t thread, Receiver receiver, siginfo_t signal) {
   signal.si_code = SI_QUEUE;
   signal.si_pid = getpid();
   const long result =
       receiver == Receiver::process
-          ? syscall(SYS_rt_sigqueueinfo, thread.process, signal.si_signo, &signal)
-          : syscall(SYS_rt_tgsigqueueinfo, thread.process, thread.id, signal.si_signo, &signal);
+          ? syscall(SYS_rt_sigqueueinfo, process, signal.si_signo, &signal)
+          : syscall(SYS_rt_tgsigqueueinfo, process, thread, signal.si_signo, &signal);
   check_real(result == 0, "sigqueue");
 }
 
@@ -418,15 +383,20 @@ bool Tracee::was_queued(const siginfo_t& signal) {
   return signal.si_code == SI_QUEUE && signal.si_pid == getpid();
 }
 
-std::vector<siginfo_t> Tracee::queued_signals(const RealThread& thread) {
+std::vector<siginfo_t> Tracee::queued_signals(pid_t thread, Receiver receiver) {
+  const unsigned queue = receiver == Receiver::process ? unsigned{PTRACE_PEEKSIGINFO_SHARED} : 0;
   std::vector<siginfo_t> queued;
-  for (const unsigned queue : {0U, unsigned{PTRACE_PEEKSIGINFO_SHARED}}) {
-    siginfo_t signal{};
-    for (__ptrace_peeksiginfo_args next{0, queue, 1};
-         ptrace(PTRACE_PEEKSIGINFO, thread.id, &next, &signal) == 1; ++next.off) {
-      if (was_queued(signal)) queued.push_back(signal);
-    }
+  siginfo_t signal{};
+  for (__ptrace_peeksiginfo_args next{0, queue, 1};
+       ptrace(PTRACE_PEEKSIGINFO, thread, &next, &signal) == 1; ++next.off) {
+    if (was_queued(signal)) queued.push_back(signal);
   }
+  return queued;
+}
+
+std::vector<siginfo_t> Tracee::queued_signals(const RealThread& thread) {
+  std::vector<siginfo_t> queued = queued_signals(thread.id, Receiver::thread);
+  std::ranges::copy(queued_signals(thread.id, Receiver::process), std::back_inserter(queued));
   return queued;
 }
 

@@ -12,6 +12,7 @@
 #include "engine/types/random_stream.hpp"
 #include "engine/types/time.hpp"
 #include "sim/traced/core_binding.hpp"
+#include "sim/traced/gadget.hpp"
 #include "sim/traced/launch.hpp"
 #include "sim/traced/layout.hpp"
 #include "sim/traced/posted_calls.hpp"
@@ -19,8 +20,6 @@
 #include "sim/traced/watchdog.hpp"
 
 namespace drydock::sim::traced {
-
-using Arguments = std::array<Word, 6>;
 
 struct RealThread {
   pid_t id = 0;
@@ -51,7 +50,7 @@ enum class Stop : std::uint8_t {
 
 // What all real processes of one program share.
 struct Tracer {
-  Watchdog watchdog;
+  std::optional<Watchdog> watchdog{std::in_place};  // A snapshot has none.
   std::shared_ptr<CoreBinding> binding = CoreBinding::of_this_thread();
   bool pins_processor = false;
   Word stops = 0;  // The sum of Tracee::stops.
@@ -68,6 +67,7 @@ class Tracee {
 
   const RealThread& first_thread() const { return first_; }
   int shared_memory() const { return shared_.get(); }
+  std::byte* fixed_pages() const { return fixed_.data(); }
   ClockPage& clock_page() const;
   std::int64_t& lock_waiters() const;  // See kLockWaiters.
   int& running_thread() const;         // See kRunningThread.
@@ -76,6 +76,8 @@ class Tracee {
   // Returns the number of stops for calls, signals and injections. A seed repeats it.
   Word stops() const { return stops_; }
   void kill() { child_.kill(); }
+  // In a branch of a snapshot, this process takes the place of the original.
+  void take_copy(pid_t copy);
 
   // Runs the thread to its next stop. A signal can be delivered only from a Stop::signal.
   Stop resume(RealThread& thread, int signal = 0);
@@ -114,9 +116,12 @@ class Tracee {
   // Makes a signal pending for the thread, or for its process. It arrives with the code SI_QUEUE,
   // and keeps only si_signo, si_errno and si_value.
   void queue_signal(const RealThread& thread, Receiver receiver, siginfo_t signal);
+  // Does the same for a process that has no Tracee yet.
+  static void send_queued(pid_t process, pid_t thread, Receiver receiver, siginfo_t signal);
   static bool was_queued(const siginfo_t& signal);
   // Returns the signals from `queue_signal` that are pending for the thread or its process.
   static std::vector<siginfo_t> queued_signals(const RealThread& thread);
+  static std::vector<siginfo_t> queued_signals(pid_t thread, Receiver receiver);
   SignalSet pending_signals(const RealThread& thread) const;
   // Returns true if the thread holds a robust mutex; see set_robust_list(2).
   bool holds_robust_mutex(const RealThread& thread) const;
@@ -147,12 +152,6 @@ class Tracee {
   std::size_t peek(Word address, std::span<std::byte> into) const;
 
  private:
-  struct InjectedCall {
-    Word number;
-    Arguments arguments;
-    bool may_fail;
-  };
-
   Word run_batch(RealThread& thread, std::span<const InjectedCall> calls);
   RealThread start_copy(RealThread& thread, Word flags);
   void defer_open(const std::string& path, int number, int flags);
@@ -166,7 +165,7 @@ class Tracee {
   Stop run(RealThread& thread, int request, int signal);
 
   Tracer& tracer_;
-  RealDescriptor shared_;
+  SharedMemory shared_;
   RealMapping fixed_;
   RealThread first_;
   Child child_;
