@@ -143,7 +143,7 @@ DrawnPlan draw_jar_faults(const Arena& arena, Limits limits, Harshness harshness
                           std::uint64_t seed) {
   RandomStream random(seed, "nemesis/jars");
   const std::int64_t episodes =
-      harshness == Harshness::stalls ? random.between(8, 12) : random.between(5, 9);
+      harshness == Harshness::stalls ? random.between(4, 6) : random.between(3, 5);
   const bool keeps_delays = random.chance(3, 4);
   // Before a full disk, every broker must run for a minute, and again after a restart.
   const bool fills = harshness == Harshness::stalls &&

@@ -50,7 +50,7 @@ inline constexpr std::array kWorlds = {
              .traced = true,
              .main_job_seeds = 2,
              .main_job_kinds = "all",
-             .search_runs = 20,
+             .search_runs = 40,
              .why_seeds = 4,
              .trial_budget = "15 min"},
     WorldRow{.name = "linux", .words = "on Linux"},

@@ -51,6 +51,11 @@ executable('bench-linux-io',
   dependencies: product_dep,
   build_by_default: false)
 
+executable('bench-snapshot',
+  'snapshot/main.cpp',
+  dependencies: product_dep,
+  build_by_default: false)
+
 executable('bench-fidelity',
   '../../tools/fidelity/bench.cpp',
   dependencies: product_dep,

@@ -25,6 +25,9 @@ kernel_jobs = {
   'two-nodes': [drydock_exe],
   'validate': [drydock_exe],
 }
+if can_trace
+  kernel_jobs += {'snapshots': [drydock_exe, snapshot_subject]}
+endif
 # These run only with tools/test --long.
 long_kernel_jobs = {
   'differential-long': [differential_exe],

@@ -83,6 +83,8 @@ jar_tests = {
   'jar_search.py': ['bad_searches', 'finding', 'patched', 'shrunk_finding', 'shards', 'found_defects',
     'late_request'],
   'jar_settings.py': ['dledger_pool', 'beyond_model', 'generated'],
+  'jar_snapshots.py': ['two_branches', 'native_branches', 'moved_branches', 'application_branches',
+    'decided_run'],
   'jar_steps.py': ['subscriptions', 'order', 'steps', 'partial_reset', 'reset_beside_pops',
     'broadcast_reset'],
   'jar_upgrade.py': ['bad_upgrades', 'missing_release', 'changed_keys', 'failed_rollback', 'classic',
@@ -94,11 +96,11 @@ jar_tests = {
 }
 jar_gate = ['loss', 'refusals', 'answer', 'rebalance', 'bad_upgrades', 'missing_release', 'changed_keys',
   'failed_rollback', 'bad_searches', 'finding', 'module_options', 'deployment', 'beyond_model',
-  'version_manager', 'divergence', 'separate_proxy', 'access_1', 'steps', 'warning_gate']
+  'version_manager', 'divergence', 'separate_proxy', 'access_1', 'steps', 'warning_gate', 'two_branches']
 foreach file, parts : jar_tests
   foreach part : parts
     costly = part in ['drawn_records', 'controlled', 'every_release', 'generated', 'grpc_kinds',
-      'upgrade_job'] ? ['long'] : ['full']
+      'upgrade_job', 'native_branches', 'moved_branches', 'application_branches'] ? ['long'] : ['full']
     test('jars-' + part, python3, args: [files(file), part],
       env: ['DRYDOCK=' + drydock_exe.full_path()], depends: drydock_exe, priority: 1,
       suite: ['interop'] + (part in jar_gate ? [] : costly),

@@ -6,6 +6,11 @@ endif
 ledger_driver = executable('ledger-driver', 'ledger_driver.cpp', dependencies: [product_dep, unoptimised_dep],
   build_by_default: false)
 
+# The program under test must not get the build's options, such as a sanitizer.
+snapshot_subject = custom_target(output: 'snapshot-subject', input: 'snapshot_subject.c',
+  command: [find_program('gcc', 'clang'), '-std=gnu23', '-O0', '-Wall', '-Wextra', '-Werror', '-pthread',
+    '@INPUT@', '-o', '@OUTPUT@'])
+
 program_tests = {
   'checks.py': ['finding', 'kinds_of_checks', 'triggers', 'steps', 'other_clusters', 'doubts', 'reports'],
   'guards.py': ['wrong_patterns', 'hidden_keys', 'no_recovery', 'no_redelivery', 'early_verifier',
@@ -18,13 +23,16 @@ program_tests = {
   'searches.py': ['search'],
   'services.py': ['spring_on_model', 'spring_on_jars', 'spring_with_postgres', 'go_client', 'go_consumers',
     'mqadmin'],
+  'snapshots.py': ['equal_branches', 'cold_starts', 'no_leftovers', 'own_seeds', 'branches_of_model'],
 }
-costly_program_tests = {'java_clients': 'full', 'correct_service': 'full', 'usual_mistakes': 'long'}
+costly_program_tests = {'java_clients': 'full', 'correct_service': 'full', 'usual_mistakes': 'long',
+  'branches_of_model': 'full'}
 foreach file, parts : program_tests
   foreach part : parts
     test('programs-' + part, python3, args: [files(file), part],
-      env: ['DRYDOCK=' + drydock_exe.full_path(), 'LEDGER_DRIVER=' + ledger_driver.full_path()],
-      depends: [drydock_exe, ledger_driver], protocol: 'tap', timeout: part in costly_program_tests ? 10000 : 3000,
+      env: ['DRYDOCK=' + drydock_exe.full_path(), 'LEDGER_DRIVER=' + ledger_driver.full_path(),
+        'SNAPSHOT_SUBJECT=' + snapshot_subject.full_path()],
+      depends: [drydock_exe, ledger_driver, snapshot_subject], protocol: 'tap', timeout: part in costly_program_tests ? 10000 : 3000,
       suite: ['interop', file == 'services.py' ? 'full' : costly_program_tests.get(part, [])])
   endforeach
 endforeach

@@ -1,14 +1,18 @@
 batch_sources += files(
+  'branches.cpp',
+  'connections.cpp',
   'exploration_report.cpp',
   'explorer.cpp',
   'failure_folders.cpp',
   'huge_pages.cpp',
   'memory_limit.cpp',
+  'process_family.cpp',
   'repro_file.cpp',
   'run_batch.cpp',
   'run_database.cpp',
   'run_spool.cpp',
   'runs.cpp',
+  'snapshot_holder.cpp',
   'trial_pool.cpp',
   'worker_pool.cpp',
 )

@@ -11,6 +11,24 @@
 #include "tools/support/progress.hpp"
 
 namespace drydock::cli {
+namespace {
+
+std::unique_ptr<Branches> branches_of(const scenarios::Experiment& experiment,
+                                      const BatchOptions& options, std::uint64_t count,
+                                      const std::function<CellAndSeed(std::uint64_t)>& run_at) {
+  if (options.run || options.verification != scenarios::Verification::none ||
+      !may_branch(experiment))
+    return nullptr;
+  std::vector<WantedRun> runs;
+  for (std::uint64_t number = 0; number < count; ++number) {
+    const auto [cell, seed] = run_at(number);
+    runs.push_back({&experiment.cells[cell], seed, &experiment});
+  }
+  return std::make_unique<Branches>(
+      std::move(runs), BranchOptions{.jobs = options.jobs, .more_follow = options.more_follow});
+}
+
+}  // namespace
 
 reports::DrillResult unfinished_result(const scenarios::Experiment& experiment) {
   reports::DrillResult result{.facts = experiment.facts};
@@ -23,24 +41,28 @@ reports::DrillResult unfinished_result(const scenarios::Experiment& experiment) 
 bool make_runs(const scenarios::Experiment& experiment, const BatchOptions& options,
                std::uint64_t count, const std::function<CellAndSeed(std::uint64_t)>& run_at,
                const RunSink& sink) {
+  const std::unique_ptr<Branches> branches = branches_of(experiment, options, count, run_at);
   WorkerPool pool(
       options.jobs, options.limit, [&](std::uint64_t number, const WorkerPool::NextParts& next) {
         const auto [index, seed] = run_at(number);
         const scenarios::Cell& cell = experiment.cells[index];
         const reports::RunResult run =
-            options.run ? options.run(cell, seed)
-                        : scenarios::run_one(experiment, cell, seed, options.verification, next);
+            options.run
+                ? options.run(cell, seed)
+                : run_from_snapshot(experiment, cell, seed,
+                                    {.verification = options.verification, .further = next});
         return packed_run(run) + (options.prepares_json ? reports::run_in_result_json(run) : "");
       });
   Progress progress(count, options.title);
   if (experiment.world().traced) progress.print_lines();
-  return pool.run(count, [&](std::uint64_t number, const Answer& answer) {
+  const auto take = [&](std::uint64_t number, const Answer& answer) {
     const auto [cell, seed] = run_at(number);
     std::string_view rest = answer.crashed ? std::string_view() : answer.text;
     const reports::RunResult run = answer.crashed ? run_of(answer, seed) : take_packed_run(rest);
     sink(cell, run, rest);
     progress.step();
-  });
+  };
+  return pool.run(count, take, branches.get());
 }
 
 reports::CellTerms terms_of(const scenarios::Experiment& experiment, const scenarios::Cell& cell) {

@@ -25,6 +25,7 @@ struct BatchOptions {
   // If set, shards have made the runs. It passes those of the batch with `number` to the sink.
   std::function<void(std::size_t number, const RunSink&)> collect = {};
   std::size_t number = 0;
+  bool more_follow = false;    // See BranchOptions.
   bool prepares_json = false;  // The workers also render their runs for result.json.
 };
 

@@ -1,5 +1,7 @@
 #include "tools/batch/runs.hpp"
 
+#include <sys/resource.h>
+
 #include <algorithm>
 #include <cstdio>
 #include <thread>
@@ -90,18 +92,36 @@ reports::RunResult run_of(const Answer& answer, std::uint64_t seed) {
   return run;
 }
 
-void run_each(const scenarios::Experiment& experiment, const std::vector<WantedRun>& wanted,
-              int jobs, const std::optional<std::string>& limit, const RunDone& done) {
+Duration own_cpu_used() {
+  Duration used;
+  for (const auto who : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
+    rusage usage = {};
+    ::getrusage(who, &usage);
+    for (const timeval& time : {usage.ru_utime, usage.ru_stime}) {
+      used = used + Duration::s(time.tv_sec) + Duration::us(time.tv_usec);
+    }
+  }
+  return used;
+}
+
+void run_each(const scenarios::Experiment& experiment, std::vector<WantedRun> wanted, int jobs,
+              const std::optional<std::string>& limit, const RunDone& done, bool more_follow) {
+  for (WantedRun& run : wanted) {
+    if (run.experiment == nullptr) run.experiment = &experiment;
+  }
   const auto work = [&](std::uint64_t number, const WorkerPool::NextParts& next) {
     const WantedRun& run = wanted[number];
-    return packed_run(scenarios::run_one(run.experiment == nullptr ? experiment : *run.experiment,
-                                         *run.cell, run.seed, scenarios::Verification::none, next));
+    return packed_run(run_from_snapshot(*run.experiment, *run.cell, run.seed, {.further = next}));
   };
+  std::optional<Branches> branches;
+  if (may_branch(experiment))
+    branches.emplace(wanted, BranchOptions{.jobs = jobs, .more_follow = more_follow});
   WorkerPool pool(jobs, run_limit_of(limit, experiment), work);
-  const bool finished = pool.run(wanted.size(), [&](std::uint64_t number, const Answer& answer) {
+  const auto take = [&](std::uint64_t number, const Answer& answer) {
     if (answer.out_of_memory()) throw OutOfMemory(answer.text);
     done(number, run_of(answer, wanted[number].seed));
-  });
+  };
+  const bool finished = pool.run(wanted.size(), take, branches ? &*branches : nullptr);
   if (!finished) throw Interrupted();
 }
 

@@ -8,6 +8,7 @@
 #include "engine/types/time.hpp"
 #include "reports/record/run_result.hpp"
 #include "scenarios/src/drill/cells.hpp"
+#include "tools/batch/branches.hpp"
 #include "tools/batch/worker_pool.hpp"
 
 namespace drydock::cli {
@@ -32,19 +33,19 @@ Duration run_limit_of(const std::optional<std::string>& limit,
 // out of memory is inconclusive.
 reports::RunResult run_of(const Answer& answer, std::uint64_t seed);
 
-struct WantedRun {
-  const scenarios::Cell* cell = nullptr;
-  std::uint64_t seed = 0;
-  const scenarios::Experiment* experiment = nullptr;  // If the cell is not of the common one.
-};
 using RunDone = std::function<void(std::size_t index, reports::RunResult run)>;
 // Passes each judged run to `done` when it has finished. Throws Interrupted and OutOfMemory.
-void run_each(const scenarios::Experiment& experiment, const std::vector<WantedRun>& wanted,
-              int jobs, const std::optional<std::string>& limit, const RunDone& done);
+// For `more_follow`, see BranchOptions.
+void run_each(const scenarios::Experiment& experiment, std::vector<WantedRun> wanted, int jobs,
+              const std::optional<std::string>& limit, const RunDone& done,
+              bool more_follow = false);
 // Judged, in the same order. `limit`: see `limit_of`. Throws Interrupted and OutOfMemory.
 std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment,
                                          const std::vector<WantedRun>& wanted, int jobs,
                                          const std::optional<std::string>& limit);
+
+// Returns the CPU time of this process, and of its children that have ended.
+Duration own_cpu_used();
 
 // Returns the form in which a worker passes a run to its parent (packing.hpp).
 std::string packed_run(const reports::RunResult& run);

@@ -1,7 +1,5 @@
 #include "tools/batch/trial_pool.hpp"
 
-#include <sys/resource.h>
-
 #include "reports/record/numbers.hpp"
 #include "tools/batch/memory_limit.hpp"
 #include "tools/batch/packing.hpp"
@@ -21,11 +19,12 @@ Outcome no_answer(const Answer& crash) {
 }
 
 // In a worker, which an exception must not leave.
-std::string answer_of(const TrialPool::Work& work, std::size_t number) {
+std::string answer_of(const TrialPool::BranchWork& work, std::size_t number,
+                      const scenarios::FurtherRuns& began) {
   const Duration before = cpu_used();
   Outcome outcome;
   try {
-    outcome = work(number);
+    outcome = work(number, began);
   } catch (const std::exception& error) {
     outcome = no_answer({true, error.what(), "exception"});
   }
@@ -35,46 +34,7 @@ std::string answer_of(const TrialPool::Work& work, std::size_t number) {
   return bytes;
 }
 
-}  // namespace
-
-Duration cpu_used() {
-  Duration used;
-  for (const auto who : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
-    rusage usage = {};
-    ::getrusage(who, &usage);
-    for (const timeval& time : {usage.ru_utime, usage.ru_stime}) {
-      used = used + Duration::s(time.tv_sec) + Duration::us(time.tv_usec);
-    }
-  }
-  return used;
-}
-
-TrialPool::TrialPool(const PoolOptions& options)
-    : jobs_(jobs_of(options.jobs)), limit_(limit_of(options.limit, {})) {}
-
-TrialPool::Finished TrialPool::run_until_interrupted(std::size_t count, const Work& work,
-                                                     const Done& done) const {
-  Finished finished;
-  finished.outcomes.resize(count);
-  WorkerPool pool(jobs_, limit_, [&work](std::uint64_t number, const WorkerPool::NextParts&) {
-    return answer_of(work, number);
-  });
-  finished.interrupted = !pool.run(count, [&](std::uint64_t number, const Answer& answer) {
-    Outcome& outcome = finished.outcomes[number].emplace();
-    if (std::string_view bytes = answer.text; answer.crashed) {
-      outcome = no_answer(answer);
-    } else {
-      unpack(bytes, outcome);
-    }
-    done(number, outcome);
-  });
-  return finished;
-}
-
-std::vector<Outcome> TrialPool::run(std::size_t count, const Work& work,
-                                    const std::function<void()>& done) const {
-  Finished finished =
-      run_until_interrupted(count, work, [&done](std::size_t, const Outcome&) { done(); });
+std::vector<Outcome> all_outcomes(TrialPool::Finished finished) {
   if (finished.interrupted) throw Interrupted();
   std::vector<Outcome> outcomes;
   for (std::optional<Outcome>& outcome : finished.outcomes) {
@@ -82,6 +42,56 @@ std::vector<Outcome> TrialPool::run(std::size_t count, const Work& work,
     outcomes.push_back(std::move(*outcome));
   }
   return outcomes;
+}
+
+}  // namespace
+
+Duration cpu_used() { return own_cpu_used() + cpu_of_snapshots(); }
+
+TrialPool::TrialPool(const PoolOptions& options)
+    : jobs_(jobs_of(options.jobs)), limit_(limit_of(options.limit, {})) {}
+
+TrialPool::Finished TrialPool::run_until_interrupted(std::size_t count, const Work& work,
+                                                     const Done& done) const {
+  const auto cold = [&work](std::size_t number, const scenarios::FurtherRuns&) {
+    return work(number);
+  };
+  return run_workers(count, cold, done, nullptr);
+}
+
+TrialPool::Finished TrialPool::run_until_interrupted(Branches& branches, const BranchWork& work,
+                                                     const Done& done) const {
+  return run_workers(branches.size(), work, done, &branches);
+}
+
+TrialPool::Finished TrialPool::run_workers(std::size_t count, const BranchWork& work,
+                                           const Done& done, Branches* branches) const {
+  Finished finished;
+  finished.outcomes.resize(count);
+  WorkerPool pool(jobs_, limit_, [&work](std::uint64_t number, const WorkerPool::NextParts& next) {
+    return answer_of(work, number, next);
+  });
+  const auto take = [&](std::uint64_t number, const Answer& answer) {
+    Outcome& outcome = finished.outcomes[number].emplace();
+    if (std::string_view bytes = answer.text; answer.crashed) {
+      outcome = no_answer(answer);
+    } else {
+      unpack(bytes, outcome);
+    }
+    done(number, outcome);
+  };
+  finished.interrupted = !pool.run(count, take, branches);
+  return finished;
+}
+
+std::vector<Outcome> TrialPool::run(std::size_t count, const Work& work,
+                                    const std::function<void()>& done) const {
+  return all_outcomes(
+      run_until_interrupted(count, work, [&done](std::size_t, const Outcome&) { done(); }));
+}
+
+std::vector<Outcome> TrialPool::run(Branches& branches, const BranchWork& work) const {
+  return all_outcomes(run_until_interrupted(branches, work, [](std::size_t, const Outcome&) {}));
 }
 
 Outcome TrialPool::run(const Trial& trial) const {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "scenarios/world_sim/testbed.hpp"
+#include "tools/batch/branches.hpp"
 #include "tools/batch/pool_options.hpp"
 #include "tools/support/exit_status.hpp"
 
@@ -28,6 +29,12 @@ class TrialPool {
   using Done = std::function<void(std::size_t number, const scenarios::Outcome& outcome)>;
   // Like `run`, but after an interrupt it returns the outcomes that have arrived.
   Finished run_until_interrupted(std::size_t count, const Work& work, const Done& done) const;
+  // These two are for runs of real code. Their work passes `began` on as RunMeans::further.
+  using BranchWork =
+      std::function<scenarios::Outcome(std::size_t number, const scenarios::FurtherRuns& began)>;
+  std::vector<scenarios::Outcome> run(Branches& branches, const BranchWork& work) const;
+  Finished run_until_interrupted(Branches& branches, const BranchWork& work,
+                                 const Done& done) const;
 
   // No further step is tried once `cpu` is used up. Each step is saved in `directory`, if there is
   // one, so that an interrupt loses nothing.
@@ -35,11 +42,14 @@ class TrialPool {
                            const std::optional<std::string>& directory) const;
 
  private:
+  Finished run_workers(std::size_t count, const BranchWork& work, const Done& done,
+                       Branches* branches) const;
+
   int jobs_;
   Duration limit_;
 };
 
-// Of this process and of its workers that have ended.
+// Returns the CPU time of this process, of its workers that have ended, and of its snapshots.
 Duration cpu_used();
 
 // "7 faults to 2 in 91 runs", and what kept it from going further.

@@ -18,6 +18,7 @@
 #include <stdexcept>
 
 #include "scenarios/src/drill/units.hpp"
+#include "tools/batch/branches.hpp"
 #include "tools/batch/huge_pages.hpp"
 #include "tools/batch/memory_limit.hpp"
 #include "tools/support/interrupts.hpp"
@@ -33,6 +34,8 @@ namespace {
 constexpr int kAllocationFailed = 86;
 // After workers were killed for their memory, one more is allowed after each of this many answers.
 constexpr std::uint64_t kAnswersPerWorker = 4;
+// Measuring the memory of snapshots is slow, so it is done at most this often.
+constexpr int kSnapshotCheckMs = 50;
 
 // All of `bytes`, or false if the other end is gone.
 bool write_all(int descriptor, const char* bytes, std::size_t length) {
@@ -191,10 +194,17 @@ void WorkerPool::give_work() {
       if (worker.pid >= 0) bury(worker);
       continue;
     }
+    std::uint64_t number = repeats_.empty() ? next_ : *repeats_.begin();
+    if (repeats_.erase(number) == 0)
+      number = branches_ == nullptr ? next_++ : branches_->number_at(next_++);
+    if (branches_ != nullptr) {
+      if (worker.pid >= 0) bury(worker);
+      branches_->start(number);
+    }
     if (worker.pid < 0) worker = start();
     ++busy;
     worker.busy = true;
-    worker.number = repeats_.empty() ? next_++ : repeats_.extract(repeats_.begin()).value();
+    worker.number = number;
     worker.parts = 1;
     worker.since = std::chrono::steady_clock::now();
     // A worker that died meanwhile is noticed when its answer is read.
@@ -222,6 +232,7 @@ std::optional<Answer> WorkerPool::take(Worker& worker) {
   while (read_all(worker.from, reinterpret_cast<char*>(&heading), sizeof(heading))) {
     if (heading.parts > 0) {
       if (worker.out_of_time) continue;  // Too late: what else it said is still there.
+      if (branches_ != nullptr) branches_->leave_beginning(worker.number);
       worker.parts = heading.parts;
       worker.since = std::chrono::steady_clock::now();
       return std::nullopt;
@@ -252,23 +263,45 @@ std::optional<Answer> WorkerPool::repeat_or_give_up(const Worker& worker, bool o
                                                     std::string why) {
   const std::size_t others = busy_count();
   if (others_matter) allowed_ = std::max<std::size_t>(others, 1);
-  if (worker.fresh && (others == 0 || !others_matter))
-    return Answer{true, std::move(why), "out-of-memory"};
+  const bool is_too_large = worker.fresh && (others == 0 || !others_matter);
+  const bool had_snapshot = branches_ != nullptr && branches_->has_snapshot(worker.number);
+  if (is_too_large && !had_snapshot) return Answer{true, std::move(why), "out-of-memory"};
+  if (branches_ != nullptr) branches_->end(worker.number, /*has_finished=*/false);
+  if (is_too_large) stop_using_snapshots();
   repeats_.insert(worker.number);
   return std::nullopt;
 }
 
-void WorkerPool::limit_memory(const Done& done) {
-  std::int64_t room = max_memory() - anonymous_memory(::getpid());
-  std::vector<std::pair<std::int64_t, Worker*>> sizes;
+WorkerPool::MemoryUse WorkerPool::memory_use(Accuracy accuracy) {
+  MemoryUse use{.room = max_memory() - anonymous_memory(::getpid()) - memory_of_idle_snapshots()};
   for (Worker& worker : workers_) {
     if (!worker.busy || worker.out_of_time) continue;
     const std::int64_t own =
         anonymous_memory(worker.pid) + memory_of_tracees(worker.pid) - worker.inherited;
-    room -= sizes.emplace_back(std::max<std::int64_t>(own, 0), &worker).first;
+    const std::int64_t shared =
+        branches_ == nullptr ? 0 : branches_->memory_of(worker.number, accuracy);
+    use.room -= use.sizes.emplace_back(std::max<std::int64_t>(own, 0) + shared, &worker).first;
   }
-  next_look_ = std::chrono::steady_clock::now() +
-               std::chrono::milliseconds(memory_check_interval_ms(room, allowed_));
+  return use;
+}
+
+void WorkerPool::report(std::uint64_t number, const Answer& answer, const Done& done) {
+  if (branches_ != nullptr) branches_->end(number, /*has_finished=*/true);
+  give_work();
+  done(number, answer);
+}
+
+void WorkerPool::limit_memory(const Done& done) {
+  MemoryUse use = memory_use(Accuracy::quick);
+  if (use.room < 0 && branches_ != nullptr) use = memory_use(Accuracy::exact);
+  if (use.room < 0 && memory_of_idle_snapshots() > 0) {
+    drop_idle_snapshots();
+    use = memory_use(Accuracy::exact);
+  }
+  auto& [room, sizes] = use;
+  const int interval_ms = std::max(memory_check_interval_ms(room, allowed_),
+                                   branches_ == nullptr ? 0 : kSnapshotCheckMs);
+  next_look_ = std::chrono::steady_clock::now() + std::chrono::milliseconds(interval_ms);
   std::ranges::sort(sizes);
   for (const auto& [size, worker] : sizes) {
     if (room >= 0) break;
@@ -277,7 +310,7 @@ void WorkerPool::limit_memory(const Done& done) {
     ::kill(ended.pid, SIGKILL);
     bury(*worker);
     if (const auto answer = repeat_or_give_up(ended, true, over_limit_text()))
-      done(ended.number, *answer);
+      report(ended.number, *answer, done);
   }
 }
 
@@ -292,9 +325,10 @@ void WorkerPool::end_stuck_workers() {
   }
 }
 
-bool WorkerPool::run(std::uint64_t count, const Done& done) {
+bool WorkerPool::run(std::uint64_t count, const Done& done, Branches* branches) {
   const InterruptScope interrupts;
   const IgnoredBrokenPipes broken_pipes;
+  branches_ = branches;
   count_ = count;
   next_ = 0;
   repeats_.clear();
@@ -318,8 +352,7 @@ bool WorkerPool::run(std::uint64_t count, const Done& done) {
       const std::optional<Answer> answer = take(workers_[i]);
       if (!answer) continue;
       if (++answers_ % kAnswersPerWorker == 0) allowed_ = std::min(allowed_ + 1, workers_.size());
-      give_work();
-      done(number, *answer);
+      report(number, *answer, done);
     }
     if (std::chrono::steady_clock::now() >= next_look_) limit_memory(done);
     end_stuck_workers();  // After their answers: one that has come is no longer stuck.

@@ -13,8 +13,11 @@
 #include <vector>
 
 #include "engine/types/time.hpp"
+#include "tools/batch/process_family.hpp"
 
 namespace drydock::cli {
+
+class Branches;
 
 // The answer to one number: the text, or how the worker ended without giving one.
 struct Answer {
@@ -50,8 +53,9 @@ class WorkerPool {
   WorkerPool& operator=(const WorkerPool&) = delete;
 
   // Has the numbers 0 to count - 1 worked off; answers come in any order. False if the user
-  // interrupted (SIGINT, SIGTERM); the workers are gone then.
-  bool run(std::uint64_t count, const Done& done);
+  // interrupted (SIGINT, SIGTERM); the workers are gone then. With `branches`, each number gets a
+  // new worker, which knows the snapshots of that moment.
+  bool run(std::uint64_t count, const Done& done, Branches* branches = nullptr);
 
  private:
   struct Worker {
@@ -80,6 +84,13 @@ class WorkerPool {
   // repeated.
   std::optional<Answer> repeat_or_give_up(const Worker& worker, bool others_matter,
                                           std::string why);
+  struct MemoryUse {
+    std::int64_t room = 0;  // It is negative if the limit is exceeded.
+    std::vector<std::pair<std::int64_t, Worker*>> sizes = {};
+  };
+  MemoryUse memory_use(Accuracy accuracy);
+  // Starts the next work, and then passes the answer on.
+  void report(std::uint64_t number, const Answer& answer, const Done& done);
   // Kills workers until the rest fit into the limit, and sets `next_look_`.
   void limit_memory(const Done& done);
   // Kills workers whose time is up; how they ended is found out as for a crash.
@@ -90,6 +101,7 @@ class WorkerPool {
   std::size_t jobs_;
   Duration limit_;
   Work work_;
+  Branches* branches_ = nullptr;
   std::uint64_t next_ = 0;
   std::uint64_t count_ = 0;
   std::set<std::uint64_t> repeats_;  // Numbers whose workers ended for lack of memory.

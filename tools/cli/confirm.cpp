@@ -221,7 +221,7 @@ class ConfirmCommand {
         wanted.push_back({&delayed.back(), seed});
       }
     }
-    if (!options_.silent) announce_jar_time(jars, wanted, jobs_);
+    if (!options_.silent) announce_jar_runs(wanted.size(), jobs_);
     Progress progress(wanted.size());
     if (!options_.silent) progress.print_lines();
     run_each(jars, wanted, jobs_, {}, [&](std::size_t index, reports::RunResult run) {

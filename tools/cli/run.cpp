@@ -249,7 +249,11 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   const scenarios::Experiment& experiment = drill.experiment;
   BatchOptions batch_options = drill.batch_options;
   batch_options.title = step_title(drill, RunStep::faults);
-  if (options.world->traced && !experiment.programs) announce_jar_time(experiment, batch_options);
+  if (options.world->traced && !experiment.programs) {
+    announce_jar_runs(experiment.cells.size() * batch_options.seeds.count(), batch_options.jobs);
+    if (batch_options.seeds.count() > 1)
+      fmt::print(stderr, "drydock: --seed N runs only one seed\n");
+  }
   result = drill.without_faults ? run_application_faults(drill, batch_options)
            : options.world->virtual_time
                ? run_batch(experiment, batch_options)

@@ -74,6 +74,7 @@ LoadedDrill after_run_without_faults(LoadedDrill drill, const scenarios::Cluster
   std::erase_if(drill.experiment.cells, std::not_fn(has_no_faults));
   BatchOptions options = drill.batch_options;
   options.title = "step 1 of 2, without faults";
+  options.more_follow = true;
   announce_step(options.title);
   reports::DrillResult control = run_batch(drill.experiment, options);
   if (control.interrupted || control.cells.front().verdict != reports::Verdict::pass) {

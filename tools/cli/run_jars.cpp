@@ -2,15 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <cmath>
-#include <deque>
 #include <filesystem>
 
-#include "engine/config/release_keys.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
-#include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
-#include "tools/batch/memory_limit.hpp"
 #include "tools/support/exit_status.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
@@ -52,36 +47,6 @@ void check_jar_releases(const RealOptions& options, const scenarios::Experiment&
   }
 }
 
-// The costs are in CPU seconds; see docs/evidence/sim-rocketmq.md.
-double cost_on_jars(const scenarios::Drill& drill, const scenarios::Cell& cell,
-                    const reports::RunResult& modelled) {
-  constexpr double kStart = 5;
-  constexpr double kSend = 0.002;
-  constexpr double kClientSecond = 0.01;
-  constexpr double kProxiedSecond = 0.06;
-  const auto clients =
-      static_cast<double>(std::ranges::count_if(drill.producers, scenarios::asks_for_java,
-                                                &scenarios::ProducerSpec::client) +
-                          std::ranges::count_if(drill.consumers, scenarios::asks_for_java,
-                                                &scenarios::ConsumerSpec::client));
-  double seconds =
-      kStart * static_cast<double>(1 + modelled.steps.size()) +
-      clients * (kStart / 2 + kClientSecond * static_cast<double>(modelled.virtual_ns) / 1e9);
-  if (drill.proxies) {
-    const std::size_t proxies =
-        drill.proxies->local ? cell.brokers.size() : drill.proxies->members.size();
-    seconds += 2 * kStart * static_cast<double>(proxies) +
-               kProxiedSecond * clients * static_cast<double>(modelled.virtual_ns) / 1e9;
-  }
-  for (const BrokerConfiguration& broker : cell.brokers) {
-    const double idle_second = (has_key(broker.release(), "timerWheelEnable") ? 0.08 : 0.04) +
-                               (broker.ha.is_elected() ? 0.1 + 0.03 * clients : 0);
-    seconds += kStart + idle_second * static_cast<double>(modelled.virtual_ns) / 1e9 +
-               kSend * static_cast<double>(modelled.loss.acked);
-  }
-  return seconds;
-}
-
 }  // namespace
 
 void prepare_for_jars(const RunOptions& options, scenarios::Experiment& experiment) {
@@ -113,40 +78,11 @@ void reset_logs(const std::string& out, const scenarios::Experiment& experiment)
   }
 }
 
-// The same runs of the model show how long they are.
-void announce_jar_time(const scenarios::Experiment& experiment, std::vector<WantedRun> wanted,
-                       int jobs, std::int64_t times) {
-  std::deque<scenarios::Experiment> models(1, experiment);
-  for (WantedRun& run : wanted)
-    run.experiment =
-        run.experiment == nullptr ? &models.front() : &models.emplace_back(*run.experiment);
-  for (scenarios::Experiment& model : models) model = without_jars(std::move(model));
-  double seconds = 0;
-  try {
-    run_each(experiment, wanted, jobs, {}, [&](std::size_t i, const reports::RunResult& run) {
-      seconds +=
-          cost_on_jars(drill_of(*wanted[i].experiment, *wanted[i].cell), *wanted[i].cell, run);
-    });
-  } catch (const Interrupted&) {
-    return;  // The runs that follow notice and report both of these.
-  } catch (const OutOfMemory&) {
-    return;
-  }
-  const std::int64_t runs = times * std::ssize(wanted);
-  const std::int64_t at_once = std::min<std::int64_t>(jobs, runs);
-  seconds *= static_cast<double>(times) / static_cast<double>(at_once);
-  fmt::print(stderr, "drydock: {} of RocketMQ's jars, {} at a time, will take roughly {:.0f} min\n",
-             reports::counted(runs, "run"), at_once, std::ceil(seconds / 60));
-}
-
-void announce_jar_time(const scenarios::Experiment& experiment, const BatchOptions& options) {
-  std::vector<WantedRun> wanted;
-  for (const scenarios::Cell& cell : experiment.cells)
-    wanted.push_back({&cell, options.seeds.first});
-  const auto seeds = static_cast<std::int64_t>(options.seeds.count());
-  const bool repeats = options.verification != scenarios::Verification::none;
-  announce_jar_time(experiment, std::move(wanted), options.jobs, repeats ? 3 * seeds : seeds);
-  if (seeds > 1) fmt::print(stderr, "drydock: --seed N runs only one seed\n");
+void announce_jar_runs(std::uint64_t runs, int jobs) {
+  const auto count = static_cast<std::int64_t>(runs);
+  fmt::print(stderr, "drydock: {} of RocketMQ's jars, {} at a time{}\n",
+             reports::counted(count, "run"), std::min<std::int64_t>(jobs, count),
+             count > 1 ? "; an estimate of the time follows the first run" : "");
 }
 
 }  // namespace drydock::cli

@@ -17,9 +17,7 @@ void prepare_for_jars(const RunOptions& options, scenarios::Experiment& experime
 // Removes the logs of an earlier invocation from --out, and makes room for those of the experiment.
 void reset_logs(const std::string& out, const scenarios::Experiment& experiment);
 
-// These print an estimate of the real time to standard error. Each wanted run counts `times` times.
-void announce_jar_time(const scenarios::Experiment& experiment, std::vector<WantedRun> wanted,
-                       int jobs, std::int64_t times = 1);
-void announce_jar_time(const scenarios::Experiment& experiment, const BatchOptions& options);
+// Tells the user on standard error that these slow runs begin.
+void announce_jar_runs(std::uint64_t runs, int jobs);
 
 }  // namespace drydock::cli

@@ -4,17 +4,21 @@
 
 #include "engine/config/release_keys.hpp"
 #include "faults/nemesis/jar_episodes.hpp"
+#include "scenarios/src/drill/beginning.hpp"
 #include "scenarios/src/experiment/message_kinds.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 
 namespace drydock::cli {
 namespace {
 
-// It leaves room for several restarts.
-constexpr Duration kJarInjectMin = Duration::s(50);
-// The runs of each cluster take these in turn.
-constexpr std::array kHarshnessByRun = {faults::Harshness::power_losses, faults::Harshness::stalls,
-                                        faults::Harshness::power_losses, faults::Harshness::kills};
+// It leaves room for a few restarts.
+constexpr Duration kJarInjectMin = Duration::s(25);
+// So many plans are drawn for a run at most, until one has the beginning of its group.
+constexpr int kFittingDrawsMax = 8;
+// The groups of each cluster take these in turn.
+constexpr std::array kHarshnessByGroup = {
+    faults::Harshness::power_losses, faults::Harshness::stalls, faults::Harshness::power_losses,
+    faults::Harshness::kills};
 
 std::size_t brokers_in(const scenarios::Trial& trial) {
   return trial.scenario.inside("/topology/brokers").size();
@@ -54,7 +58,7 @@ void set_for_all_brokers(scenarios::Trial& trial, const char* key, const char* v
 }
 
 // The built-in clusters have tiny files, with which the defects at a file's end hide all others.
-void vary_built_in(scenarios::Trial& trial, RocketMqRelease release, RandomStream& random) {
+void vary_built_in(scenarios::Trial& trial, RocketMqRelease release, RandomStream random) {
   trial.scenario.set("/load/producers/producer/rate", "10/s");
   // The cell `aged` has a minute of load before the faults. A classic slave needs that time.
   if (brokers_in(trial) != 2 && random.chance(2, 3)) trial.scenario.set("/phases/warm", "2 s");
@@ -95,7 +99,7 @@ JarPlans::JarPlans(const ExploreOptions& options,
   kinds_ = load_of_kinds(options.kinds.value_or(usual), settings_, settings_.release).names;
 }
 
-void JarPlans::add_kinds(scenarios::Trial& trial, RandomStream& random) const {
+void JarPlans::add_kinds(scenarios::Trial& trial, RandomStream random) const {
   std::string selection = "ordinary";
   for (const std::string& kind : kinds_) {
     const bool costly = kind == "timed" || kind == "popped";
@@ -111,30 +115,47 @@ void JarPlans::add_kinds(scenarios::Trial& trial, RandomStream& random) const {
   }
 }
 
+// A plan can change the beginning. For example, a full disk needs an older broker.
 scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed) const {
-  RandomStream random(seed, "jar-plans");
-  const std::size_t turn = (seed - 1) % turns_.size();
+  const auto beginning_in = [](const scenarios::DrawnTrial& drawn) {
+    const scenarios::Experiment experiment = scenarios::load_trial(drawn.trial);
+    return beginning_of(experiment, experiment.cells.front());
+  };
+  const std::string wanted = beginning_in(draw(scenarios::first_seed_in_group(seed), 0));
+  for (int attempt = 0; attempt < kFittingDrawsMax; ++attempt) {
+    scenarios::DrawnTrial drawn = draw(seed, attempt);
+    if (beginning_in(drawn) == wanted) return drawn;
+  }
+  return draw(seed, 0);
+}
+
+scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed, int attempt) const {
+  const std::uint64_t group = (seed - 1) / scenarios::kSeedsPerBeginning;
+  const std::size_t turn = group % turns_.size();
   const std::size_t cluster = turns_[turn];
-  const std::uint64_t earlier_runs =
-      (seed - 1) / turns_.size() * std::ranges::count(turns_, cluster) +
-      std::ranges::count(std::span(turns_).first(turn), cluster);
-  const faults::Harshness harshness = kHarshnessByRun.at(earlier_runs % kHarshnessByRun.size());
+  const std::uint64_t earlier_groups = group / turns_.size() * std::ranges::count(turns_, cluster) +
+                                       std::ranges::count(std::span(turns_).first(turn), cluster);
+  const faults::Harshness harshness =
+      kHarshnessByGroup.at(earlier_groups % kHarshnessByGroup.size());
   const auto generate = [&](const scenarios::Campaign& campaign, std::uint64_t own) {
     bool may_lose = false;
-    scenarios::DrawnTrial drawn = campaign.make(own, [&](const faults::Arena& arena) {
-      faults::DrawnPlan faults = draw_jar_faults(arena, limits_, harshness, own);
-      may_lose = may_lose_messages(faults.plan, arena);
-      return faults;
-    });
+    scenarios::DrawnTrial drawn =
+        campaign.make(RandomStream(group, "jar-cell").next(), [&](const faults::Arena& arena) {
+          faults::DrawnPlan faults = draw_jar_faults(arena, limits_, harshness, own);
+          may_lose = may_lose_messages(faults.plan, arena);
+          return faults;
+        });
     if (!drawn.suspended.contains(faults::Guarantee::durability)) {
       drawn.trial.scenario.set("/expectations/-/every_run", "latent_loss = 0");
       // Only the loss of an ordinary message can be excused.
       if (!may_lose && std::ranges::none_of(drawn.trial.plan.faults, faults::disturbs_delays))
-        add_kinds(drawn.trial, random);
+        add_kinds(drawn.trial, RandomStream(group, "jar-kinds"));
     }
-    if (built_in_) vary_built_in(drawn.trial, settings_.release, random);
+    if (built_in_)
+      vary_built_in(drawn.trial, settings_.release, RandomStream(group, "jar-settings"));
     return drawn;
   };
+  RandomStream random(seed, fmt::format("jar-plans/{}", attempt));
   return plans_.draw(seed, cluster, random, generate);
 }
 

@@ -71,14 +71,13 @@ class JarSearch final : public TracedSearch {
  private:
   scenarios::DrawnTrial draw(std::uint64_t seed) const override { return plans_.draw(seed); }
 
-  scenarios::Outcome run(const scenarios::Trial& trial) const override {
-    const scenarios::Experiment experiment =
-        load_on_recorded_jars(facts.jars, "the search", options_.real.home, trial);
+  scenarios::Outcome run(const scenarios::Experiment& experiment, std::uint64_t seed,
+                         const scenarios::FurtherRuns& began) const override {
     const auto rank = [this](const JarFinding& finding) {
       return (excluded_.has(finding.signature()) ? 2 : 0) + (finding.defect == nullptr ? 0 : 1);
     };
     LogLines log;
-    return run_on_jars(experiment, trial.seed, rank, log);
+    return run_on_jars(experiment, seed, rank, log, began);
   }
 
   Exclusions excluded_;

@@ -94,7 +94,8 @@ class ProgramSearch final : public TracedSearch {
  private:
   scenarios::DrawnTrial draw(std::uint64_t seed) const override {
     RandomStream random(seed, "program-plans");
-    const scenarios::Cell& cell = experiment_.cells[random.below(experiment_.cells.size())];
+    RandomStream of_group(scenarios::first_seed_in_group(seed), "program-cells");
+    const scenarios::Cell& cell = experiment_.cells[of_group.below(experiment_.cells.size())];
     const scenarios::Drill& drill = drill_of(experiment_, cell);
     scenarios::Trial trial = trial_of(experiment_, cell, seed);
     trial.scenario.erase("/expectations");
@@ -119,11 +120,10 @@ class ProgramSearch final : public TracedSearch {
   }
 
   // A generated fault need not fire, and need not cause a redelivery. Other runs make up for that.
-  scenarios::Outcome run(const scenarios::Trial& trial) const override {
+  scenarios::Outcome run(const scenarios::Experiment& experiment, std::uint64_t seed,
+                         const scenarios::FurtherRuns& began) const override {
     LogLines log;
-    scenarios::Outcome outcome =
-        run_on_jars(load_on_recorded_jars(facts.jars, "the search", options_.real.home, trial),
-                    trial.seed, nullptr, log);
+    scenarios::Outcome outcome = run_on_jars(experiment, seed, nullptr, log, began);
     if (std::ranges::count(outcome.features, scenarios::kOnlyLacksEvidence) > 0) {
       outcome.verdict = reports::Verdict::pass;
       outcome.signature.clear();

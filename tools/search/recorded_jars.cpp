@@ -80,18 +80,13 @@ TrialPool pool_for_jars(PoolOptions options) {
   return TrialPool(options);
 }
 
-scenarios::Outcome run_on_jars(scenarios::Experiment experiment, std::uint64_t seed,
-                               const FindingRank& rank, LogLines& log) {
-  for (auto* const traced : {&experiment.servers, &experiment.programs}) {
-    if (!*traced) continue;
-    *traced = [make = *traced, &log](const auto&... arguments) {
-      std::shared_ptr<scenarios::OtherServers> servers = make(arguments...);
-      servers->copy_log_to(log);
-      return servers;
-    };
-  }
+scenarios::Outcome run_on_jars(const scenarios::Experiment& experiment, std::uint64_t seed,
+                               const FindingRank& rank, LogLines& log,
+                               const scenarios::FurtherRuns& began) {
+  const scenarios::Cell& cell = experiment.cells.front();
   const reports::RunResult run =
-      run_one(experiment, experiment.cells.front(), seed, scenarios::Verification::none);
+      began ? run_from_snapshot(experiment, cell, seed, {.further = began, .log = &log})
+            : run_one(experiment, cell, seed, scenarios::RunMeans{.log = &log});
   scenarios::Outcome outcome = scenarios::outcome_of(run, {});
   outcome.jars = experiment.facts.jars;
   outcome.platform = run.platform;

@@ -25,10 +25,11 @@ TrialPool pool_for_jars(PoolOptions options);
 
 // Decides which of a run's findings names it. The lowest rank wins, and among equals the first.
 using FindingRank = std::function<int(const JarFinding&)>;
-// Makes a run of the experiment's only cell, and appends its output to `log`. Without `rank`, the
-// outcome has the usual signature and no finding.
-scenarios::Outcome run_on_jars(scenarios::Experiment experiment, std::uint64_t seed,
-                               const FindingRank& rank, LogLines& log);
+// Makes a run of the experiment's only cell, and puts its output into `log`. Without `rank`, the
+// outcome has the usual signature and no finding. Without `began`, the run starts cold.
+scenarios::Outcome run_on_jars(const scenarios::Experiment& experiment, std::uint64_t seed,
+                               const FindingRank& rank, LogLines& log,
+                               const scenarios::FurtherRuns& began = nullptr);
 void write_jar_log(const std::string& file, const LogLines& log);
 
 // One run of the file, and the trials that are derived from it.

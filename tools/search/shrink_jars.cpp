@@ -16,6 +16,15 @@ using scenarios::Trial;
 // A step that succeeds makes the runs after it useless, so more jobs would mostly waste the budget.
 constexpr int kStepsAtOnceMax = 3;
 
+Outcome run_cold(const JarTrials& trials, const PoolOptions& pool, const Trial& trial) {
+  const scenarios::Experiment experiment = trials.load(trial);
+  const auto work = [&](std::size_t) {
+    LogLines log;
+    return run_on_jars(experiment, trial.seed, trials.rank(), log);
+  };
+  return pool_for_jars(pool).run(1, work).front();
+}
+
 // Runs a trial together with those that will probably follow it.
 class LookAheadRuns {
  public:
@@ -30,16 +39,18 @@ class LookAheadRuns {
   }
   void expect(std::span<const Trial> next) { expected_.assign(next.begin(), next.end()); }
 
-  // A trial runs only once. The first one runs again to check its determinism, unless it has
-  // repeated the recorded run.
+  // A trial runs only once. The first one runs again from a cold start to check its determinism,
+  // unless it has repeated the recorded run.
   Outcome run(const Trial& trial) {
     const std::string key = key_of(trial);
-    if (!made_.contains(key)) make(trial);
-    const auto found = made_.find(key);
-    Outcome outcome = found->second;
-    if (key == key_of(trials_.first()) && outcome.fingerprint != trials_.recorded().fingerprint)
-      made_.erase(found);
-    return outcome;
+    if (!made_.contains(key)) {
+      make(trial);
+    } else if (key == key_of(trials_.first()) &&
+               made_.at(key).fingerprint != trials_.recorded().fingerprint) {
+      ++count_;
+      return run_cold(trials_, pool_, trial);
+    }
+    return made_.at(key);
   }
   std::int64_t count() const { return count_; }
 
@@ -58,10 +69,14 @@ class LookAheadRuns {
         continue;
       if (auto experiment = loaded(next)) wanted.emplace_back(next, std::move(*experiment));
     }
+    std::vector<WantedRun> runs;
+    for (const auto& [each, experiment] : wanted)
+      runs.push_back({&experiment.cells.front(), each.seed, &experiment});
+    Branches branches(std::move(runs), {.jobs = jobs, .more_follow = true, .keeps_log = true});
     const std::vector<Outcome> outcomes =
-        pool_for_jars(pool_).run(wanted.size(), [&](std::size_t i) {
+        pool_for_jars(pool_).run(branches, [&](std::size_t i, const scenarios::FurtherRuns& began) {
           LogLines log;
-          return run_on_jars(wanted[i].second, wanted[i].first.seed, trials_.rank(), log);
+          return run_on_jars(wanted[i].second, wanted[i].first.seed, trials_.rank(), log, began);
         });
     for (std::size_t i = 0; i < wanted.size(); ++i)
       made_.emplace(key_of(wanted[i].first), outcomes[i]);
@@ -77,6 +92,11 @@ class LookAheadRuns {
 
 }  // namespace
 
+bool replays_cold(const JarTrials& trials, const PoolOptions& pool, const Trial& trial,
+                  const Outcome& outcome) {
+  return run_cold(trials, pool, trial).fingerprint == outcome.fingerprint;
+}
+
 scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& pool, Duration cpu,
                                  const std::string& directory) {
   fmt::print(stderr, "drydock: shrinking with a budget of {} of CPU time\n",
@@ -89,6 +109,8 @@ scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& poo
   };
   scenarios::ShrinkMeans means = scenarios::shrink_means();
   means.schedules_max = 1;
+  const scenarios::Experiment first = trials.load(trials.first());
+  means.seed_without_faults = seed_of_beginning(first, first.cells.front(), trials.first().seed);
   means.run = [&](const Trial& trial) {
     Outcome outcome = runs.run(trial);
     if (!outcome.jars) outcome.jars = trials.recorded().jars;  // Its worker has crashed.
@@ -113,6 +135,9 @@ scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& poo
   };
   scenarios::Shrunk shrunk = scenarios::shrink(trials.first(), means);
   shrunk.runs = runs.count();
+  if (shrunk.outcome.failed() && shrunk.end != scenarios::ShrinkEnd::flaky &&
+      !replays_cold(trials, pool, shrunk.trial, shrunk.outcome))
+    shrunk = {trials.first(), trials.recorded(), scenarios::ShrinkEnd::flaky, shrunk.runs};
   if (shrunk.outcome.failed()) save(shrunk.trial, shrunk.outcome);
   return shrunk;
 }

@@ -24,6 +24,27 @@ TracedSearch::TracedSearch(const ExploreOptions& options)
       shrink_for_(duration_of("--shrink-for", options.shrink_for.value_or("5 min"))),
       pool_(pool_for_jars(options.pool)) {}
 
+scenarios::Experiment TracedSearch::load(const scenarios::Trial& trial) const {
+  return load_on_recorded_jars(facts.jars, "the search", options_.real.home, trial);
+}
+
+Branches TracedSearch::branches_for(std::vector<std::uint64_t> seeds, const StopRule& rule) const {
+  std::vector<std::uint64_t> groups(seeds.size());
+  std::ranges::transform(seeds, groups.begin(), scenarios::first_seed_in_group);
+  const auto run_at = [this, seeds = std::move(seeds), &rule,
+                       latest = std::make_shared<scenarios::Experiment>()](
+                          std::uint64_t number) -> std::optional<WantedRun> {
+    if (rule.out_of_time()) return std::nullopt;
+    try {
+      *latest = load(draw(seeds[number]).trial);
+    } catch (const scenarios::InputError&) {
+      return std::nullopt;  // The run's worker reports it.
+    }
+    return WantedRun{&latest->cells.front(), seeds[number], latest.get()};
+  };
+  return {std::move(groups), run_at, {.jobs = jobs_of(options_.pool.jobs), .keeps_log = true}};
+}
+
 bool TracedSearch::search(Seeds seeds, const StopRule& rule, Progress& progress, const Take& take) {
   progress.print_lines();
   const std::int64_t round_max = kRunsPerJobAndRound * jobs_of(options_.pool.jobs);
@@ -33,11 +54,12 @@ bool TracedSearch::search(Seeds seeds, const StopRule& rule, Progress& progress,
       const std::int64_t index = made + static_cast<std::int64_t>(i);
       return ExploredRun{draw(seeds.at(index)), {}, (index + 1) % kRepeatEvery == 0};
     };
-    const auto work = [&](std::size_t i) {
+    const auto work = [&](std::size_t i, const scenarios::FurtherRuns& began) {
       if (rule.out_of_time()) return scenarios::Outcome{.signature = kNotStarted};
       const ExploredRun each = wanted(i);
-      scenarios::Outcome outcome = run(each.drawn.trial);
-      if (each.repeated) compare_repeat(outcome, run(each.drawn.trial));
+      const scenarios::Experiment experiment = load(each.drawn.trial);
+      scenarios::Outcome outcome = run(experiment, each.drawn.trial.seed, began);
+      if (each.repeated) compare_repeat(outcome, run(experiment, each.drawn.trial.seed, nullptr));
       return outcome;
     };
     const auto done = [&](std::size_t i, const scenarios::Outcome& outcome) {
@@ -52,18 +74,23 @@ bool TracedSearch::search(Seeds seeds, const StopRule& rule, Progress& progress,
                                   outcome.signature.empty() ? "passes" : outcome.signature));
       progress.step();
     };
-    if (pool_.run_until_interrupted(count, work, done).interrupted) return false;
+    std::vector<std::uint64_t> of_round;
+    for (std::int64_t i = 0; i < count; ++i) of_round.push_back(seeds.at(made + i));
+    Branches branches = branches_for(std::move(of_round), rule);
+    if (pool_.run_until_interrupted(branches, work, done).interrupted) return false;
   }
   return true;
 }
 
 std::optional<scenarios::Shrunk> TracedSearch::shrink(const ExploredRun& run,
                                                       const std::string& folder) const {
-  if (shrink_for_ == Duration() || run.outcome.verdict == reports::Verdict::harness)
-    return std::nullopt;
+  if (run.outcome.verdict == reports::Verdict::harness) return std::nullopt;
   const ReproFile repro(folder, repro_text(run.drawn.trial, run.outcome));
-  return shrink_on_jars({repro, repro.run(1), options_.real.home}, options_.pool, shrink_for_,
-                        folder);
+  const JarTrials trials(repro, repro.run(1), options_.real.home);
+  if (shrink_for_ != Duration()) return shrink_on_jars(trials, options_.pool, shrink_for_, folder);
+  if (run.repeated || replays_cold(trials, options_.pool, trials.first(), run.outcome))
+    return std::nullopt;
+  return scenarios::Shrunk{run.drawn.trial, run.outcome, scenarios::ShrinkEnd::flaky};
 }
 
 std::string TracedSearch::how_to_see(const std::string& folder) const {

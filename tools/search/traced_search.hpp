@@ -17,10 +17,12 @@ class TracedSearch : public SearchWorld {
  protected:
   explicit TracedSearch(const ExploreOptions& options);
 
-  // The run must depend only on the options and the seed.
+  // The run must depend only on the options and the seed. The seeds of a group should get the same
+  // beginning; see first_seed_in_group.
   virtual scenarios::DrawnTrial draw(std::uint64_t seed) const = 0;
-  // It is called in a worker.
-  virtual scenarios::Outcome run(const scenarios::Trial& trial) const = 0;
+  // It is called in a worker. For `began`, see run_on_jars.
+  virtual scenarios::Outcome run(const scenarios::Experiment& experiment, std::uint64_t seed,
+                                 const scenarios::FurtherRuns& began) const = 0;
   // It is called with the outcome of each finished run.
   virtual void note(std::uint64_t /*seed*/, const scenarios::Outcome& /*outcome*/) {}
   static std::string time_line(const ExplorationReport& report);
@@ -29,6 +31,9 @@ class TracedSearch : public SearchWorld {
   std::string replay_flags_;  // They follow the file in the command that repeats a failure.
 
  private:
+  scenarios::Experiment load(const scenarios::Trial& trial) const;
+  Branches branches_for(std::vector<std::uint64_t> seeds, const StopRule& rule) const;
+
   Duration shrink_for_;
   TrialPool pool_;
 };

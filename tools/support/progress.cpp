@@ -20,6 +20,7 @@ struct CommandProgress {
   ProgressClock::time_point started = ProgressClock::now();
   ProgressClock::time_point printed = started;
   std::optional<std::chrono::seconds> log_interval;
+  std::optional<ProgressClock::duration> time_per_run;
   Progress* oldest = nullptr;
   std::uint64_t runs = 0;
   bool silenced = false;
@@ -48,6 +49,7 @@ Progress::Progress(std::optional<std::uint64_t> total, std::string title)
     : total_(total), title_(std::move(title)), started_(ProgressClock::now()) {
   if (whole_command.oldest != nullptr) return;
   whole_command.log_interval = wanted_log_interval();
+  whole_command.time_per_run.reset();
   whole_command.oldest = this;
 }
 
@@ -90,12 +92,15 @@ std::string Progress::line(ProgressClock::time_point now) const {
   if (total >= done_) text += fmt::format(" of {}", total);
   text += std::max(total, done_) == 1 ? " run" : " runs";
   if (total > done_) {
-    const auto each = (now - started_) / static_cast<std::int64_t>(done_);
+    const auto each =
+        whole_command.time_per_run.value_or((now - started_) / static_cast<std::int64_t>(done_));
     text += ", ETA " + minutes_and_seconds(each * static_cast<std::int64_t>(total - done_));
   }
   if (whole_command.runs > done_) text += fmt::format(" ({} in all)", whole_command.runs);
   return remark_.empty() ? text : text + "; " + remark_;
 }
+
+void expect_time_per_run(ProgressClock::duration time) { whole_command.time_per_run = time; }
 
 void announce_step(const std::string& text) {
   if (whole_command.silenced || !wanted_log_interval()) return;

@@ -39,6 +39,10 @@ class Progress {
   std::chrono::steady_clock::time_point started_;
 };
 
+// The current step shows the remaining time as this much for each run that is left. Otherwise, the
+// estimate assumes that the runs so far have kept all cores busy.
+void expect_time_per_run(std::chrono::steady_clock::duration time);
+
 // Prints a line before a step whose first run takes long, unless progress is turned off.
 void announce_step(const std::string& text);
 

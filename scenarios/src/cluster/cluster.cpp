@@ -66,17 +66,36 @@ void Cluster::start() {
   deployment->start();
 }
 
+void Cluster::change_seed(std::uint64_t its_seed) {
+  seed = its_seed;
+  world.change_seed(seed);
+  nodes.draw_times_again();
+}
+
 bool Cluster::serving(const Node& broker) const {
   if (broker.process == nullptr || !broker.process->running()) return false;
   if (broker.process->terminating() && !drill.timing.legacy) return false;
   return !broker.start_when_ended && events.serving_since(broker.process->id());
 }
 
+bool Cluster::serves_clients(const Node& broker) const {
+  return serving(broker) && (name_servers.empty() || events.registered(broker.process->id()));
+}
+
 bool Cluster::brokers_serving() const {
   return deployment->settled() && std::ranges::all_of(nodes.brokers(), [this](const Node* broker) {
-           if (broker->host.destroyed()) return true;
-           return serving(*broker) &&
-                  (name_servers.empty() || events.registered(broker->process->id()));
+           return broker->host.destroyed() || serves_clients(*broker);
+         });
+}
+
+bool Cluster::cannot_start(const Node& broker) const {
+  return broker.supervised && !broker.has_crashed && !broker.alive() &&
+         vitals.why_down(broker).has_value();
+}
+
+bool Cluster::startable_brokers_serving() const {
+  return deployment->settled() && std::ranges::all_of(nodes.brokers(), [this](const Node* broker) {
+           return broker->host.destroyed() || serves_clients(*broker) || cannot_start(*broker);
          });
 }
 

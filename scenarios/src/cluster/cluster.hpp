@@ -44,6 +44,8 @@ class Cluster final : private WorldListener {
 
   // Starts the name servers, the brokers and the HA mode's programs.
   void start();
+  // The rest of the run is decided by this seed.
+  void change_seed(std::uint64_t its_seed);
   // Cancels the faults and shuts the world down. Further calls have no effect.
   void shut_down();
 
@@ -52,6 +54,10 @@ class Cluster final : private WorldListener {
   // Returns true if no failover is in progress and every broker that is not permanently lost is
   // serving. If there are name servers, it must also be registered.
   bool brokers_serving() const;
+  // Returns true if the broker's latest start has failed, and only an operator would repeat it.
+  bool cannot_start(const Node& broker) const;
+  // It works like `brokers_serving`, but leaves out those brokers.
+  bool startable_brokers_serving() const;
   // Returns true if, in addition, the log of every slave is as long as its master's.
   bool slaves_caught_up() const;
   // Returns the serving masters of a group, the most recently promoted one first.
@@ -94,6 +100,7 @@ class Cluster final : private WorldListener {
   void power_restored(HostHandle& host) override;
   void mounted(HostHandle& host) override;
   void host_destroyed(HostHandle& host) override;
+  bool serves_clients(const Node& broker) const;
   // Records an event of a host for each broker and writer on it.
   void log(const HostHandle& host, void (EventLog::*what)(std::size_t store));
 

@@ -138,6 +138,7 @@ void CommandNode::ended() {
   ended_early_ = !node.process->terminating();
   // Only a kill on a working host and network surely closes the connections.
   const bool may_be_unnoticed =
+      !cluster.faults.statuses().empty() &&
       std::ranges::any_of(cluster.cell.faults, [](const FaultSpec& fault) {
         const faults::Subject subject = entry_of(fault.kind).subject;
         return subject == faults::Subject::host || subject == faults::Subject::links ||

@@ -19,9 +19,20 @@ Node& NodeTable::add_spare(const Node& broker, HostHandle& host) {
   spare.configuration = broker.configuration;
   spare.volume = broker.volume;
   spare.supervised = broker.supervised;
-  spare.start_time = broker.start_time;
-  spare.exit_time = broker.exit_time;
+  spare.draw_times = [&spare, &broker] {
+    spare.start_time = broker.start_time;
+    spare.exit_time = broker.exit_time;
+    spare.conf().replication_at_stop = broker.conf().replication_at_stop;
+  };
+  spare.draw_times();
   return spare;
+}
+
+// A spare comes after its broker.
+void NodeTable::draw_times_again() {
+  for (const Node& node : nodes_) {
+    if (node.draw_times) node.draw_times();
+  }
 }
 
 std::span<Node* const> NodeTable::of(NodeKind kind) const {

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "engine/types/present.hpp"
+#include "scenarios/src/drill/timing.hpp"
 #include "scenarios/src/world/world.hpp"
 
 namespace drydock::scenarios {
@@ -35,6 +36,13 @@ struct Node final : Wakeup {
         role(std::move(its_role)),
         host(its_host) {}
 
+  // Draws the start time now, and again when the seed changes.
+  void draw_start_from(const TimeSamples& samples, const std::uint64_t& seed) {
+    draw_times = [this, &samples, &seed] {
+      start_time = draw_time(samples, seed, "start/" + name);
+    };
+    draw_times();
+  }
   // Returns true if an incarnation exists and has not ended.
   bool alive() const { return process != nullptr && process->alive(); }
   bool is_master() const { return role == "master"; }
@@ -68,6 +76,7 @@ struct Node final : Wakeup {
   // This seed's times. The first incarnation has been up for days, and so needs no start time.
   Duration start_time;
   Duration exit_time;  // The part of a clean shutdown that comes after the store is closed.
+  std::function<void()> draw_times;  // If it is set, it draws these two for the cluster's seed.
   int incarnations = 0;
   ProcessHandle* process = nullptr;    // The current incarnation, or the last one.
   std::vector<ProcessId> process_ids;  // One for each incarnation.
@@ -97,6 +106,7 @@ class NodeTable {
   Node& add(NodeKind kind, const std::string& name, const std::string& role, HostHandle& host);
   // Makes a node for a broker on another host. It is not listed until `activate` is called.
   Node& add_spare(const Node& broker, HostHandle& host);
+  void draw_times_again();
   // Lists this node as the broker of its index, in place of the current one.
   void activate(Node& broker) { listed_.at(broker.index) = &broker; }
 

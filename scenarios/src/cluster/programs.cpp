@@ -77,7 +77,8 @@ void add_broker(Cluster& cluster, const BrokerSpec& spec, BrokerConfiguration co
   }
   host.describe_to(configuration.store);
   broker.configuration = std::move(configuration);
-  draw_times(cluster, spec, broker);
+  broker.draw_times = [&cluster, &spec, &broker] { draw_times(cluster, spec, broker); };
+  broker.draw_times();
 }
 
 // `broker` is a name, or empty if the client asks the name servers.
@@ -222,8 +223,9 @@ void add_servers(Cluster& cluster) {
         {cluster.world.host(spec.host).address(), configuration.listen_port});
     add_node(cluster, NodeKind::name_server, spec.name, "nameserver", spec.host,
              {.program = configuration, .tap = tap_into(cluster.events, EventLog::kNoBroker)});
-    cluster.nodes.of(NodeKind::name_server).back()->start_time =
-        draw_time(cluster.drill.timing.name_server_start, cluster.seed, "start/" + spec.name);
+    cluster.nodes.of(NodeKind::name_server)
+        .back()
+        ->draw_start_from(cluster.drill.timing.name_server_start, cluster.seed);
   }
   for (std::size_t i = 0; i < cluster.drill.brokers.size(); ++i) {
     add_broker(cluster, cluster.drill.brokers[i], cluster.cell.brokers[i]);

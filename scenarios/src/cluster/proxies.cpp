@@ -29,8 +29,7 @@ void add_proxies(Cluster& cluster) {
     };
     node.held = true;
     node.has_crashed = true;  // The supervisor then repeats a start that has found no master.
-    node.start_time =
-        draw_time(cluster.drill.timing.broker_start, cluster.seed, "start/" + spec.name);
+    node.draw_start_from(cluster.drill.timing.broker_start, cluster.seed);
   }
 }
 

@@ -12,7 +12,7 @@ namespace drydock::scenarios {
 class Supervisor {
  public:
   Supervisor(World& world, const NodeTable& nodes, faults::Scheduler& faults,
-             const TimingProfile& timing, std::uint64_t seed)
+             const TimingProfile& timing, const std::uint64_t& seed)
       : world_(world), nodes_(nodes), faults_(faults), timing_(timing), seed_(seed) {}
 
   // Starts name servers, brokers and the owners of shared disks.
@@ -59,7 +59,7 @@ class Supervisor {
   const NodeTable& nodes_;
   faults::Scheduler& faults_;
   const TimingProfile& timing_;
-  std::uint64_t seed_;
+  const std::uint64_t& seed_;
   bool writing_ = false;
   bool reading_ = false;
   int tools_ = 0;

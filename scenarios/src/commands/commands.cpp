@@ -65,12 +65,15 @@ class Commands final : public DrillNodes {
 void use_commands(Experiment& experiment, const CommandMeans& means, std::string logs) {
   std::map<reports::CellId, CommandLines> lines;
   Secrets secrets;
-  for (const Cell& cell : experiment.cells) {
+  for (Cell& cell : experiment.cells) {
     const Drill& drill = drill_of(experiment, cell);
+    cell.real_inputs.push_back(logs);
     for (const CommandSpec& spec : drill.application.programs) {
       const CommandLine& line = lines[cell.id][spec.name] =
           find_command(drill, spec, experiment.drill.application.secrets, means);
       for (const auto& [name, value] : line.variables) secrets.add(value);
+      cell.real_inputs.push_back(line.options.executable);
+      for (const auto& [shown, real] : line.options.renamed) cell.real_inputs.push_back(real);
     }
   }
   experiment.programs = [lines = std::move(lines), secrets, cache = means.cache,

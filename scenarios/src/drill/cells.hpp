@@ -53,12 +53,15 @@ struct Cell {
   std::map<std::string, std::string> changes;  // What of it differs from the user's file.
   std::vector<BrokerConfiguration> brokers;    // One per broker of the drill, in its order.
   std::vector<std::pair<std::string, std::string>> settings;  // Keys of broker.conf that it sets.
-  std::vector<FaultSpec> faults;
+  std::vector<FaultSpec> faults;  // Before reading them in a run, see beginning_of.
   std::vector<reports::Expectation> expectations;
   std::shared_ptr<const Drill> variant;  // What places of the scenario are in it; null: as written.
   reports::CellTerms terms = {};
   // The ids of all known defects that its brokers can have, with any kind of message.
   std::vector<std::string_view> possible_defects = {};
+  // It names what Experiment::servers and Experiment::programs take from this machine, such as the
+  // JDK and the jars.
+  std::vector<std::string> real_inputs = {};
 };
 
 // A drill with a user's configuration: everything that a run needs but its seed.

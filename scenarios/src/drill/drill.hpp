@@ -559,6 +559,7 @@ struct Drill {
   std::string clients = {};  // The default of each `client`.
   ApplicationSpec application = {};
   std::optional<ProxiesSpec> proxies = std::nullopt;
+  bool shortcuts = true;  // See takes_shortcuts in beginning.hpp.
 
   // Returns the proxies that are processes of their own.
   std::span<const ProxiesSpec::Member> separate_proxies() const {

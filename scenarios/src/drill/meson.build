@@ -6,6 +6,7 @@ drill_sources += custom_target('defect_files',
   output: 'defect_files.cpp')
 drill_sources += files(
   'aged_store.cpp',
+  'beginning.cpp',
   'broker_files.cpp',
   'cells.cpp',
   'conf_findings.cpp',

@@ -53,6 +53,7 @@ void read_heading(const JsonAt& root, Drill& drill) {
   });
   root.read("seeds", drill.seeds, read_seeds);
   root.read("demands", drill.demands, one_of(kDemandWords));
+  root.read("shortcuts", drill.shortcuts, &JsonAt::boolean);
 }
 
 // The version replaces the release of the preset, and leaves its switches.
@@ -102,7 +103,8 @@ Drill read_drill(const Source& source, const Json& json) {
                      "timing",       "rocketmq",
                      "allow",        "store",
                      "clients",      "programs",
-                     "checks",       "program_directory"});
+                     "checks",       "program_directory",
+                     "shortcuts"});
     read_heading(root, drill);
     root.with("timing", read_timing, drill.timing);
     const bool has_programs = root.has("programs");

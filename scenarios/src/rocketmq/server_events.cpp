@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "engine/config/release_keys.hpp"
 #include "engine/raft/raft_types.hpp"
 #include "engine/types/present.hpp"
+#include "scenarios/src/drill/beginning.hpp"
 #include "scenarios/src/rocketmq/log_text.hpp"
 #include "scenarios/src/rocketmq/proxy_launch.hpp"
 
@@ -15,16 +17,6 @@ namespace {
 
 // Topics, consumer offsets, delay offsets and consumer groups.
 constexpr int kSlaveTables = 4;
-
-// Returns how far the faults can move the brokers' clocks.
-Duration clock_error_of(const Drill& drill, const Cell& cell) {
-  Duration error;
-  for (const FaultSpec& fault : cell.faults) {
-    error += Duration::ns(std::abs(fault.parameters.step.count_ns())) +
-             drill.phases.at_most() / 1'000'000 * std::abs(fault.parameters.drift_ppm);
-  }
-  return error;
-}
 
 }  // namespace
 
@@ -86,6 +78,13 @@ ServerConf ServerEvents::start(const HostPlace& host) {
     port_ = std::get<NameServerConfiguration>(spec_.program).listen_port;
   }
   return {server_conf_of(drill, spec_, host), ""};
+}
+
+bool ServerEvents::has_timer_wheel() const {
+  constexpr const char* kKey = "timerWheelEnable";
+  if (!is_broker() || !has_key(settings_.release, kKey)) return false;
+  const auto given = settings_.given.find(kKey);
+  return given == settings_.given.end() || given->second != "false";
 }
 
 std::string ServerEvents::take_configuration(const RemotingCommand& answer) const {

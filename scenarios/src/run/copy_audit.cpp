@@ -86,9 +86,7 @@ class CopyAuditor {
 
   bool has_rejoined(const Node& broker) const {
     if (!survives(broker) || read_back_.read_broker(broker.index)) return true;
-    if (!cluster_.serving(broker))
-      return broker.supervised && !broker.has_crashed && !broker.alive() &&
-             cluster_.vitals.why_down(broker).has_value();
+    if (!cluster_.serving(broker)) return cluster_.cannot_start(broker);
     const std::int64_t target = targets_[group_index(broker)];
     if (target <= 0) return true;
     if (!ha_mode_of(cluster_.drill).elects_masters())

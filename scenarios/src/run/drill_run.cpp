@@ -6,6 +6,7 @@
 #include "reports/rto/rto.hpp"
 #include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/cluster/proxies.hpp"
+#include "scenarios/src/drill/beginning.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/ledger/replay.hpp"
@@ -21,6 +22,8 @@ namespace {
 
 // A broker that does not serve within this time after the world's start never will.
 constexpr Duration kStartLimit = Duration::s(300);
+
+constexpr Duration kBranchDelayMax = Duration::s(1);
 
 // After a restart, a client may need its next route poll, and a slave its next attempt to connect.
 constexpr Duration kAfterRestart = Duration::s(35);
@@ -65,7 +68,8 @@ DrillRun::DrillRun(World& world, const Experiment& experiment, const Cell& cell,
     : world_(world),
       timeline_(world.timeline()),
       plan_(draw_plan(cell, seed)),
-      cluster_(world, experiment, cell, seed, provenance,
+      branch_([seed] { return seed; }),
+      cluster_(world, experiment, cell, seed_of_beginning(experiment, cell, seed), provenance,
                [](Cluster& cluster) { return outer_mode_of(cluster.drill).deploy(cluster); }),
       disks_(world) {
   enter(Phase::start);
@@ -111,6 +115,10 @@ bool DrillRun::advance_within(std::int64_t limit_ns) {
   cluster_.vitals.tick(timeline_.now_ns());
   cluster_.upgrades.tick(timeline_.now_ns());
   if (phase_ == Phase::heal) healing_->follow(phase_end_ns_);
+  if (phase_ == Phase::heal && !ending_early_ && healing_->is_decided()) {
+    enter(next(phase_));
+    return true;
+  }
   if (!ends_early() && world_.step(std::min(phase_end_ns_, limit_ns))) return true;
   if (!ends_early() && limit_ns < phase_end_ns_) return false;
   if (!ends_early()) world_.run_until(phase_end_ns_);
@@ -126,8 +134,21 @@ bool DrillRun::advance_within(std::int64_t limit_ns) {
     }
   }
   if (phase_ == Phase::heal && (wait_for_restarts() || wait_for_routes())) return true;
+  if (phase_ == Phase::warm && branch_ && leave_beginning()) return true;
   enter(next(phase_));
   return phase_ != Phase::over;
+}
+
+// The delay lets each seed meet the servers' timers in another phase.
+bool DrillRun::leave_beginning() {
+  const std::uint64_t seed = std::exchange(branch_, nullptr)();
+  plan_ = draw_plan(cluster_.cell, seed);
+  if (seed == cluster_.seed) return false;
+  cluster_.change_seed(seed);
+  ending_early_ = true;
+  phase_end_ns_ =
+      timeline_.now_ns() + RandomStream(seed, "branch").between(1, kBranchDelayMax.count_ns());
+  return true;
 }
 
 bool DrillRun::wait_for_restarts() {

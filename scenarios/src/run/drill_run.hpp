@@ -22,7 +22,8 @@ namespace drydock::scenarios {
 
 class DrillRun {
  public:
-  // Starts the servers. The world must have the hosts of the cell's drill, and no processes yet.
+  // Starts the servers. The world must have the hosts of the cell's drill, the seed of the run's
+  // beginning, and no processes yet.
   // The world and the experiment outlive the run. Provenance changes only what is recorded.
   DrillRun(World& world, const Experiment& experiment, const Cell& cell, std::uint64_t seed,
            Provenance provenance);
@@ -38,6 +39,10 @@ class DrillRun {
   bool judging() const { return phase_ == Phase::judge; }
   // Postpones the end of the current phase.
   void prolong_phase(Duration extra) { phase_end_ns_ += extra.count_ns(); }
+
+  // `branch` is called once, between two events, when the beginning is over. It can give the cell
+  // and its drill another Continuation, and returns the seed for the rest of the run.
+  void at_end_of_beginning(std::function<std::uint64_t()> branch) { branch_ = std::move(branch); }
 
   // Returns everything but the verdict. Call it once, when the run is over.
   reports::RunResult result();
@@ -82,12 +87,15 @@ class DrillRun {
   // Extends the phase heal if the drill waits for every group, and a producer's route still lacks
   // one although all brokers serve. Returns true if it did.
   bool wait_for_routes();
+  // Changes to the run's own seed. Returns true if that has extended the phase `warm`.
+  bool leave_beginning();
   void enter(Phase phase);
   void close_application();
 
   World& world_;
   faults::Timeline& timeline_;
   faults::Plan plan_;
+  std::function<std::uint64_t()> branch_;  // It is null after the beginning.
   Cluster cluster_;
   DiskMeter disks_;
   std::optional<reports::Traffic> traffic_before_load_;

@@ -4,6 +4,8 @@
 
 #include "reports/latency/latency.hpp"
 #include "reports/rto/rto.hpp"
+#include "scenarios/src/drill/beginning.hpp"
+#include "scenarios/src/drill/ha_rules.hpp"
 #include "scenarios/src/run/read_back.hpp"
 
 namespace drydock::scenarios {
@@ -40,12 +42,31 @@ bool HealWatch::follows(const Node& slave) const {
   return cluster_.vitals.reported_by(slave) > offset_to_copy(slave.group).value_or(-1);
 }
 
-bool HealWatch::healed() const {
-  if (!cluster_.drill.has_own_load()) return cluster_.brokers_serving();
+bool HealWatch::is_decided() const {
+  const Drill& drill = cluster_.drill;
+  const std::span brokers = cluster_.nodes.brokers();
+  const auto cannot_start = [this](const Node* broker) { return cluster_.cannot_start(*broker); };
+  // Such a broker is started once more when its host has booted, or a fault has ended.
+  const auto may_start = [](const Node* broker) {
+    return !broker->host.destroyed() && (broker->linked() || !broker->host.powered());
+  };
+  if (drill.phases.heal.until != PhaseEnd::writes_resume ||
+      std::ranges::none_of(brokers, cannot_start) || std::ranges::any_of(brokers, may_start) ||
+      !takes_shortcuts(cluster_.experiment, cluster_.cell) || cluster_.upgrades.in_progress() ||
+      !cluster_.startable_brokers_serving() || healed())
+    return false;
+  const bool may_write = std::ranges::any_of(brokers, [&](const Node* broker) {
+    return cluster_.serving(*broker) && (broker->is_master() || drill.ha->elects_masters());
+  });
+  return !may_write || (!drill.has_programs() && healed_with(&Cluster::startable_brokers_serving));
+}
+
+bool HealWatch::healed_with(bool (Cluster::*are_serving)() const) const {
+  if (!cluster_.drill.has_own_load()) return (cluster_.*are_serving)();
   if (!writes_resumed()) return false;
   if (cluster_.drill.demands != reports::Demands::safety_and_progress) return true;
   if (!healing_.first_offset() || !healing_.as_before()) return false;
-  if (healing_.starving_consumer() != nullptr || !cluster_.brokers_serving()) return false;
+  if (healing_.starving_consumer() != nullptr || !(cluster_.*are_serving)()) return false;
   return std::ranges::all_of(cluster_.serving_slaves(), [this](const Node* slave) {
     return follows(*slave) &&
            cluster_.events.end_of_log(slave->index) > offset_to_copy(slave->group).value_or(-1);

@@ -13,11 +13,15 @@ class HealWatch {
 
   // Takes in the sends that have ended. `end_ns` is when the phase will end.
   void follow(std::int64_t end_ns);
-  bool healed() const;
+  bool healed() const { return healed_with(&Cluster::brokers_serving); }
+  // Returns true if the cluster will never heal, because a broker cannot start, and if everything
+  // that can recover without that broker has recovered.
+  bool is_decided() const;
   // Call this at the end of the phase. Returns what has not recovered, if the drill waited for it.
   std::optional<reports::Stall> stall() const;
 
  private:
+  bool healed_with(bool (Cluster::*are_serving)() const) const;
   bool writes_resumed() const;
   bool follows(const Node& slave) const;
   // Returns the offset that the group's slaves must pass, or nothing if no expectation needs them.

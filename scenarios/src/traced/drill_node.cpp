@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <sstream>
+
 #include "faults/plan/file_points.hpp"
 #include "scenarios/src/drill/digest.hpp"
 
@@ -30,12 +32,27 @@ bool wants_call_logs() {
 }
 
 DrillNodes::DrillNodes(const reports::CellId& cell, std::uint64_t seed, std::string_view suffix)
-    : log_name_(log_name_of(cell, seed).append(suffix)) {}
+    : suffix_(suffix), log_name_(log_name_of(cell, seed).append(suffix)) {}
 
 void DrillNodes::log_to(const std::string& directory, std::string_view heading) {
+  log_directory_ = directory;
   log_path_ = directory + "/" + log_name_ + ".log";
   log_.open(log_path_);
-  log_ << heading;
+  log_ << heading << std::flush;
+}
+
+void DrillNodes::remember_log() {
+  if (!log_.is_open()) return;
+  log_.close();
+  remembered_log_ = (std::ostringstream() << std::ifstream(log_path_).rdbuf()).str();
+}
+
+void DrillNodes::continue_log(const reports::CellId& cell, std::uint64_t seed) {
+  log_name_ = log_name_of(cell, seed) + suffix_;
+  if (log_directory_.empty()) return;
+  std::string text = std::exchange(remembered_log_, {});
+  text.insert(std::min(text.find('\n'), text.size()), " This run is a branch of a snapshot.");
+  log_to(log_directory_, text);
 }
 
 void DrillNodes::check() const {

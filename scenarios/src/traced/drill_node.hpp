@@ -25,6 +25,8 @@ class DrillNodes : public OtherServers {
 
   void check() const override;
   void copy_log_to(std::vector<std::string>& lines) override { log_copy_ = &lines; }
+  void remember_log() override;
+  void continue_log(const reports::CellId& cell, std::uint64_t seed) override;
   void log_calls(int copy) override;
   std::string first_different_call(OtherServers& other) override;
 
@@ -35,7 +37,10 @@ class DrillNodes : public OtherServers {
  private:
   friend class DrillNode;
 
+  std::string suffix_;
   std::string log_name_;
+  std::string log_directory_;
+  std::string remembered_log_;
   std::string log_path_;
   std::ofstream log_;                             // If it is open, it gets the output.
   std::vector<std::string>* log_copy_ = nullptr;  // So does this, if it is set.

@@ -158,6 +158,9 @@ class World {
   // Runs all events up to `time_ns`, and moves the clock there.
   virtual void run_until(std::int64_t time_ns) = 0;
 
+  // The rest of the run is decided by this seed. Only a simulated world can do that.
+  virtual void change_seed(std::uint64_t /*seed*/) {}
+
   // Returns a host of the drill. The host must exist.
   virtual HostHandle& host(const std::string& name) = 0;
   // Starts a process on a powered host. It begins to run in a later event.

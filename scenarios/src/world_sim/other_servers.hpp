@@ -25,6 +25,9 @@ class OtherServers {
   virtual void amend(reports::RunResult& /*run*/) {}
   // Also appends the programs' output to `lines`, which must outlive the run.
   virtual void copy_log_to(std::vector<std::string>& lines) = 0;
+  // Before a snapshot, this reads the log's file. Each branch then starts its own with that text.
+  virtual void remember_log() = 0;
+  virtual void continue_log(const reports::CellId& cell, std::uint64_t seed) = 0;
   // Logs the programs' system calls. `copy` counts the runs of one seed that --verify makes, from
   // 0.
   virtual void log_calls(int /*copy*/) {}

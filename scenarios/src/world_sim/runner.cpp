@@ -56,16 +56,37 @@ std::string compare(const Experiment& experiment, const Cell& cell, std::uint64_
 
 reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
                            Verification verification, const FurtherRuns& further) {
+  return run_one(experiment, cell, seed,
+                 RunMeans{.verification = verification, .further = further});
+}
+
+reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
+                           const RunMeans& means) {
   reports::RunResult result;
   result.seed = seed;
   try {
     bool consulted = false;
-    Cell watched = cell;
-    for (BrokerConfiguration& broker : watched.brokers)
-      broker.store.retention.clean_file_forcibly_enable.note_reads_in(consulted);
-    SimRun run(experiment, experiment.servers ? cell : watched, seed, Provenance::full);
-    if (verification == Verification::side_by_side) {
-      for (const auto& each : run.traced()) each->log_calls(0);
+    Cell own = cell;
+    if (!experiment.servers) {
+      for (BrokerConfiguration& broker : own.brokers)
+        broker.store.retention.clean_file_forcibly_enable.note_reads_in(consulted);
+    }
+    const auto drill = means.branch ? std::make_shared<Drill>(drill_of(experiment, cell)) : nullptr;
+    if (drill != nullptr) own.variant = drill;
+    SimRun run(experiment, own, seed, Provenance::full);
+    for (const auto& each : run.traced()) {
+      if (means.verification == Verification::side_by_side) each->log_calls(0);
+      if (means.log != nullptr) each->copy_log_to(*means.log);
+    }
+    if (drill != nullptr) {
+      run.at_end_of_beginning([&] {
+        for (const auto& each : run.traced()) each->remember_log();
+        Continuation next = means.branch();
+        result.seed = next.seed;
+        apply(std::move(next), *drill, own);
+        for (const auto& each : run.traced()) each->continue_log(own.id, result.seed);
+        return result.seed;
+      });
     }
     MonitorSampler sampler(run);
     while (run.advance() && !run.judging()) sampler.tick();
@@ -74,8 +95,8 @@ reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::
     result = run.result();
     if (!experiment.servers && result.has_own_load()) result.monitoring = sampler.finish(result);
     run.audit(result);
-    if (verification == Verification::side_by_side) {
-      further(2);
+    if (means.verification == Verification::side_by_side) {
+      means.further(2);
       result.divergence = compare(experiment, cell, seed, result.fingerprint, run.traced());
     }
     run.judge(result);

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "reports/record/run_result.hpp"
+#include "scenarios/src/drill/beginning.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "sim/kernel/verify.hpp"
 
@@ -28,5 +29,16 @@ using FurtherRuns = std::function<void(int count)>;
 reports::RunResult run_one(
     const Experiment& experiment, const Cell& cell, std::uint64_t seed, Verification verification,
     const FurtherRuns& further = [](int) {});
+
+struct RunMeans {
+  Verification verification = Verification::none;
+  FurtherRuns further = [](int) {};
+  std::vector<std::string>* log = nullptr;  // If it is set, it gets the output of real code.
+  // If it is set, it is called at the end of the beginning, where it can take a snapshot. The run
+  // then continues as it says, which must fit the same beginning.
+  std::function<Continuation()> branch = nullptr;
+};
+reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
+                           const RunMeans& means);
 
 }  // namespace drydock::scenarios

@@ -4,6 +4,7 @@
 #include <limits>
 #include <stdexcept>
 
+#include "scenarios/src/drill/beginning.hpp"
 #include "scenarios/src/run/drill_run.hpp"
 #include "scenarios/src/world_sim/sim_world.hpp"
 #include "sim/kernel/verify.hpp"
@@ -18,8 +19,8 @@ class SimRun : public sim::Verifiable {
          Provenance provenance = Provenance::latest)
       : servers_(made_by(experiment.servers, experiment, cell, seed, provenance)),
         programs_(made_by(experiment.programs, experiment, cell, seed, provenance)),
-        world_(drill_of(experiment, cell), seed, experiment.perturb, servers_.get(),
-               programs_.get()),
+        world_(drill_of(experiment, cell), seed_of_beginning(experiment, cell, seed),
+               experiment.perturb, servers_.get(), programs_.get()),
         run_(world_, experiment, cell, seed, provenance) {
     // The model must never answer for a drill whose notes were written for RocketMQ's servers.
     if (experiment.world().rocketmq && !servers_)
@@ -40,6 +41,9 @@ class SimRun : public sim::Verifiable {
   bool over() const { return run_.over(); }
   bool judging() const { return run_.judging(); }
   void prolong_phase(Duration extra) { run_.prolong_phase(extra); }
+  void at_end_of_beginning(std::function<std::uint64_t()> branch) {
+    run_.at_end_of_beginning(std::move(branch));
+  }
   reports::RunResult result() {
     reports::RunResult run = run_.result();
     for (const auto& each : traced()) each->amend(run);

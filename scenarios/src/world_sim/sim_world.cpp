@@ -151,6 +151,12 @@ void SimWorld::reseed(std::uint64_t branch) {
   hardware_.reseed(branch);
 }
 
+// The tracer notices the new seed by itself.
+void SimWorld::change_seed(std::uint64_t seed) {
+  kernel_.change_seed(seed);
+  reseed(seed);
+}
+
 std::vector<reports::DiskUse> SimWorld::disk_use() {
   std::vector<reports::DiskUse> all;
   for (const auto& machine : hardware_.machines()) {

@@ -39,6 +39,7 @@ class SimWorld final : public World, private sim::HostListener {
   faults::Timeline& timeline() override { return timeline_; }
   bool step(std::int64_t limit_ns) override { return kernel_.step(limit_ns); }
   void run_until(std::int64_t time_ns) override { kernel_.run_until(time_ns); }
+  void change_seed(std::uint64_t seed) override;
   HostHandle& host(const std::string& name) override { return hardware_.machine(name); }
   ProcessHandle& spawn(HostHandle& host, ProgramSpec spec) override;
   void route(std::uint32_t address, const HostHandle* host) override;

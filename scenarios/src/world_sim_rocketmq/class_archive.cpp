@@ -15,6 +15,7 @@ namespace {
 
 constexpr const char* kClassList = "/drydock/classes.txt";
 constexpr const char* kTrainingDrill = R"({
+  "shortcuts": false,
   "timing": {"pre_touch": "instant"},
   "topology": {
     "hosts": {"broker-host": {"disk": {}}, "archive-host": {"disk": {}}},

@@ -85,12 +85,23 @@ class JarServers final : public DrillNodes {
   TracedRun run_;
 };
 
+void list_inputs(const RocketMqInstall& install, std::vector<std::string>& inputs) {
+  inputs.insert(inputs.end(), {install.jdk.home, install.class_path, install.version});
+  for (const auto& [key, value] : install.new_keys) inputs.insert(inputs.end(), {key, value});
+  for (const auto& [name, other] : install.others) {
+    inputs.push_back(name);
+    list_inputs(*other, inputs);
+  }
+}
+
 }  // namespace
 
 void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall> installs,
               std::string logs) {
-  for (const Cell& cell : experiment.cells) {
+  for (Cell& cell : experiment.cells) {
     const RocketMqInstall& install = installs.at(cell.id);
+    cell.real_inputs.push_back(logs);
+    list_inputs(install, cell.real_inputs);
     check_jars(install);
     prepare_launcher(install);
     for (const auto& [name, other] : install.others) {
@@ -113,12 +124,6 @@ void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall>
     if (logs_calls && !repeat) servers->log_calls(0);
     return servers;
   };
-}
-
-Experiment without_jars(Experiment experiment) {
-  experiment.servers = nullptr;
-  experiment.facts.world = reports::kModelWorld.name;
-  return experiment;
 }
 
 }  // namespace drydock::scenarios

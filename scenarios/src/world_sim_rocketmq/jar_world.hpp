@@ -26,7 +26,5 @@ void describe_jdks(const std::map<reports::CellId, RocketMqInstall>& installs,
 // its servers' output to a file in that existing directory.
 void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall> installs,
               std::string logs);
-// Returns the same experiment with Drydock's broker in place of the jars.
-Experiment without_jars(Experiment experiment);
 
 }  // namespace drydock::scenarios

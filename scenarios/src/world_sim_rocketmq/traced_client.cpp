@@ -20,7 +20,7 @@ class TracedClient final : RocketMqNode {
 
   Task<void> run() {
     note("the JVM starts with RocketMQ " + install_.version);
-    sim::traced::Options command = jvm();
+    sim::traced::Options command = jvm(/*has_timer_wheel=*/false);
     add_client(install_, spec_, process_.host().address(), command);
     command.input = dialogue_.begin();
     if (!start(process_, std::move(command))) co_return;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "scenarios/src/drill/beginning.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
 
 namespace drydock::scenarios {
@@ -16,8 +17,11 @@ RocketMqNode::RocketMqNode(TracedRun& run, sim::SimProcess& process, const Progr
   machine_faults_.run_for(spec);
 }
 
-sim::traced::Options RocketMqNode::jvm() const {
+sim::traced::Options RocketMqNode::jvm(bool has_timer_wheel) const {
   sim::traced::Options command = traced_jvm(install_, jars_.archive);
+  // In a short run, only the timer wheel's scan repays the work of the optimising compiler.
+  if (!has_timer_wheel && takes_shortcuts(run_.group.experiment, run_.group.cell))
+    command.arguments.emplace_back("-XX:TieredStopAtLevel=1");
   if (run_.listed == &install_)
     command.arguments.emplace_back("-XX:DumpLoadedClassList=/dev/stderr");
   return command;

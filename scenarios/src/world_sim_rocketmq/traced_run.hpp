@@ -31,7 +31,7 @@ class RocketMqNode : public DrillNode {
   // Gets each line of output that is not about a garbage collection.
   virtual void take_own_line(const std::string& line) = 0;
   // Returns a JVM with this node's jars, but without a main class.
-  sim::traced::Options jvm() const;
+  sim::traced::Options jvm(bool has_timer_wheel) const;
   // Returns a text such as "exit status 1: ERROR".
   std::string text_of(sim::traced::Ending ending) const;
 

@@ -6,6 +6,7 @@
 
 #include "engine/wire/request_connection.hpp"
 #include "scenarios/src/audit/queue_files.hpp"
+#include "scenarios/src/drill/beginning.hpp"
 #include "scenarios/src/rocketmq/server_launch.hpp"
 #include "scenarios/src/world_sim/pool_of_broker.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
@@ -26,17 +27,6 @@ constexpr int kFreeRepeats = 100;
 constexpr Duration kRepeatedErrorTime = Duration::ms(2);
 constexpr std::array kStateFiles = {"topics.json", "subscriptionGroup.json", "consumerOffset.json",
                                     "delayOffset.json"};
-
-// A new broker begins to check its disk only after a minute (DefaultMessageStore.addScheduleTask),
-// and at first its state files have no backups. Returns the age that the cell's faults need.
-Duration broker_age_for(const Cell& cell) {
-  const bool needs_age = std::ranges::any_of(cell.faults, [](const FaultSpec& fault) {
-    const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when);
-    return fault.kind == faults::FaultKind::disk_fill ||
-           (at != nullptr && at->point == CrashPoint::config_after_write);
-  });
-  return needs_age ? Duration::s(60) : Duration();
-}
 
 class TracedServer final : RocketMqNode, ServerWatcher {
  public:
@@ -62,7 +52,7 @@ class TracedServer final : RocketMqNode, ServerWatcher {
                                            .checks_access = run_.group.checks_access});
     note("the JVM starts with RocketMQ " + install_.version);
     if (events_.is_broker()) begin_broker();
-    sim::traced::Options command = jvm();
+    sim::traced::Options command = jvm(events_.has_timer_wheel());
     if (events_.is_broker() && !is_mounted("/tmp"))
       command.arguments.push_back("-Djava.io.tmpdir=" + mount_point_of_store());
     add_server(install_, spec_, conf, command);

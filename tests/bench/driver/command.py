@@ -176,7 +176,12 @@ def main(arguments):
         if options.name == "counts":
             return counts.measure(drydock)
         if options.name == "jars":
-            return jar_costs.measure(drydock, options.against, ROOT, options.part)
+            def driver():
+                try:
+                    return programs.build(ROOT, options.build.resolve(), ["bench-snapshot"])["bench-snapshot"][0]
+                except programs.BuildFailed as failure:
+                    raise jar_costs.NoResult(failure) from failure
+            return jar_costs.measure(drydock, options.against, ROOT, options.part, driver)
         if options.name == "topics":
             return topic_growth.measure(drydock, options.repeats)
         if options.name == "explore":

@@ -8,12 +8,14 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+import snapshot_costs
 from own_code import show
+from snapshot_costs import NoResult, family_of
 
 OURS, LINUX, EARLIER = "this build", "Linux", "--against"
 SAMPLE_PERIOD_S = 0.25
@@ -26,13 +28,9 @@ DRILLS = {
     "dledger": (["--conf", "docs/examples/dledger", "--separate-hosts", *BASIC_FAULTS], 1 / 3),
     "pair": (["linux/kill-pause-partition"], None),
 }
-PARTS = ("units", "growth", *DRILLS)
+PARTS = ("units", "growth", *DRILLS, *snapshot_costs.PARTS)
 
 Scenario = dict[str, Any]
-
-
-class NoResult(Exception):
-    pass
 
 
 @dataclass
@@ -42,12 +40,6 @@ class Cost:
     memory_mib: float  # The peak of all processes together, without mapped real files.
     stops: int
     acked: int
-
-
-def family_of(pid: int) -> Iterator[Path]:
-    yield Path(f"/proc/{pid}")
-    for child in Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
-        yield from family_of(int(child))
 
 
 def watch(command: subprocess.Popen[bytes]) -> tuple[float, float]:
@@ -170,13 +162,18 @@ def measure_drill(name: str, sides: dict[str, Path], root: Path) -> None:
     show(f"{name}-stops", costs[OURS].stops, "stops")
 
 
-def measure(drydock: Path, against: Path | None, root: Path, parts: list[str] | None) -> int:
-    """Prints one JSON line for each figure, and returns the exit status."""
+def measure(
+    drydock: Path, against: Path | None, root: Path, parts: list[str] | None, driver: Callable[[], Path]
+) -> int:
+    """Prints one JSON line for each figure, and returns the exit status. `driver` builds bench-snapshot."""
     status = 0
+    parts = parts or list(PARTS)
     with tempfile.TemporaryDirectory() as folder:
         program = Path(shutil.copy(drydock, folder))  # A build may replace the original meanwhile.
         sides = {OURS: program, LINUX: program} | ({EARLIER: against.resolve()} if against else {})
-        for part in ["caches", *(parts or PARTS)]:
+        if set(parts) <= set(snapshot_costs.PARTS):
+            del sides[LINUX]
+        for part in ["caches", *parts]:
             print(f"tools/bench: {part}", file=sys.stderr)
             try:
                 if part == "caches":
@@ -186,6 +183,12 @@ def measure(drydock: Path, against: Path | None, root: Path, parts: list[str] | 
                     measure_units(sides)
                 elif part == "growth":
                     measure_growth(program)
+                elif part == "snapshot":
+                    snapshot_costs.measure_snapshot(driver())
+                elif part == "branches":
+                    snapshot_costs.measure_branches(program)
+                elif part in snapshot_costs.COSTS:
+                    snapshot_costs.measure_cost(part, program, sides.get(EARLIER), root)
                 else:
                     measure_drill(part, sides, root)
             except NoResult as failure:

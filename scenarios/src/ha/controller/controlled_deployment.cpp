@@ -57,8 +57,7 @@ void ControlledDeployment::add_controllers() {
     } else {
       node = &cluster_.nodes.add(NodeKind::companion, member.name, "controller",
                                  cluster_.world.host(member.host));
-      node->start_time =
-          draw_time(cluster_.drill.timing.name_server_start, cluster_.seed, "start/" + member.name);
+      node->draw_start_from(cluster_.drill.timing.name_server_start, cluster_.seed);
     }
     program.program = configuration;
     node->program = [this, node, program] { return witnessed(*node, program); };

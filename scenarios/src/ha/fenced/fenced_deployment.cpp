@@ -48,6 +48,7 @@ void FencedDeployment::add_fencing(Node& home) {
   fenced.brokers = {&home, &spare};
   const Duration start = start_is_fixed(drill) ? fenced.spec->start : home.start_time;
   if (start_is_fixed(drill)) home.start_time = spare.start_time = Duration();
+  home.draw_times = nullptr;  // The agents and the forecast keep this start time.
   for (const ProducerSpec& producer : drill.producers) {
     // The phase `prepare` creates the declared topics, and only on their groups.
     if (std::ranges::count(cluster_.drill.topics, producer.topic, &TopicSpec::name) > 0) continue;

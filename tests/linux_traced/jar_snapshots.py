@@ -1,0 +1,93 @@
+"""On RocketMQ's jars, each branch of a snapshot has the result of its cold start."""
+
+import json
+import shutil
+import sys
+
+from jars import ROOT, WORLD, drill, main
+
+# isort: split
+from branching import compare_with_cold, outputs, runs_in
+
+FAST = ["--set", "timing/pre_touch=instant", "--boot-time", "1s", "--rate", "5/s", "--kinds", "ordinary"]
+NO_WHEEL = {"timerWheelEnable": False}
+SHORT = {"prepare": "60 s", "warm": "1 s", "inject": "1 s", "hold": "8 s", "heal": "1 s", "settle": "3 s"}
+FAULTS = {
+    "kill": [{"do": "process.kill", "on": "a", "when": "300 ms", "for": "1 s"}],
+    "power-loss": [{"do": "host.power-loss", "on": "a", "when": "300 ms", "for": "1 s"}],
+    "hang": [{"do": "disk.hang", "on": "a", "when": "300 ms", "for": "5 s"}],
+}
+
+
+def all_branch(session, name, words, count):
+    _, runs, branches = compare_with_cold(session, name, ["run", *words])
+    session.check(f"{name}: {count} runs are branches", branches == count, branches)
+    fingerprints = {run["fingerprint"] for run in runs if run["fingerprint"]}
+    session.check(f"{name}: each has another fingerprint", len(fingerprints) == len(runs), len(fingerprints))
+
+
+def cluster(session, slaves, conf=NO_WHEEL, **mode):
+    brokers = {"a": {}} | {name: {"role": "slave"} for name in slaves}
+    file = drill(
+        session,
+        conf=dict.fromkeys(brokers, conf),
+        topology={"brokers": brokers, "name_servers": {"n": {}}} | mode,
+        phases=SHORT,
+        demands="safety",
+        load={"producers": {"p": {"rate": "5/s"}}, "consumers": {"c": {}}},
+        faults=FAULTS,
+    )
+    return [file, *WORLD]
+
+
+def two_branches(session):
+    hang = FAULTS["hang"][0] | {"for": "1 s"}
+    file = drill(session, hang, conf={"a": NO_WHEEL}, load={"producers": {"p": {"rate": "5/s"}}})
+    all_branch(session, "one broker", [file, *WORLD, "--seed", "1..2"], 2)
+
+
+def native_branches(session):
+    all_branch(session, "single", [*cluster(session, "", {}), "--seed", "1..8"], 24)
+    for name, slaves, mode in (
+        ("classic", "b", {}),
+        ("controller", "b", {"controllers": {"in_name_servers": True}}),
+        ("dledger", "bc", {"dledger": {}}),
+    ):
+        all_branch(session, name, [*cluster(session, slaves, **mode), "--seed", "1..4"], 12)
+
+
+def moved_branches(session):
+    for mode in ("fenced", "k8s-pv", "shared-fs"):
+        job = ["--conf", ROOT / "docs/examples/broker.conf", "--ha", mode, "--set", "timerWheelEnable=false"]
+        words = [*job, "--faults", "process-kill,destroyed", *FAST, *WORLD, "--seed", "1..4"]
+        all_branch(session, mode, words, 8)
+
+
+def application_branches(session):
+    shutil.copytree(ROOT / "docs/examples/application", session.folder, dirs_exist_ok=True)
+    session.check("it builds", session.command("mvn", "-q", "-B", "package").returncode == 0)
+    job = ["--conf", "broker.conf", "--conf", "programs.json", "--allow-programs", "--faults", "all"]
+    _, runs, branches = compare_with_cold(session, "the main job", ["run", *job])
+    session.check(f"its {len(runs)} runs are branches", branches == len(runs) > 10, branches)
+    # Each run has a log of the servers and one of the programs.
+    all_branch(session, "on the jars", ["drill.json", "--allow-programs", *WORLD, "--seed", 1], 2 * 3)
+    all_branch(session, "PostgreSQL", ["postgres.json", "--allow-programs", "--seed", 1], 3)
+
+
+def decided_run(session):
+    """4.9.4 does not start with an empty last file (apache/rocketmq#6904)."""
+    kill = {"do": "process.kill", "on": "a", "when": {"crash_point": "file.resize:commitlog"}, "for": "1 s"}
+    phases = {"warm": "1 s", "inject": "5 s", "hold": "20 s", "heal": {"until": "writes-resume", "at_most": "200 s"}}
+    ends = {}
+    for shortcuts in (True, False):
+        conf = {"a": {"mappedFileSizeCommitLog": 65536}}
+        file = drill(session, kill, conf=conf, phases=phases, rocketmq="4.9.4", shortcuts=shortcuts)
+        session.expect("the broker stays down", ["run", file, *WORLD, "--seed", 1, "--out", "out"], 1)
+        (ends[shortcuts],) = runs_in(outputs(session.folder / "out")[0])
+    early, late = ends[True], ends[False]
+    session.check("the failure is the same", early["signature"] == late["signature"], json.dumps(early["note"]))
+    session.check("the run does not wait for it", early["virtual_ns"] < late["virtual_ns"] - 150e9)
+
+
+if __name__ == "__main__":
+    sys.exit(main(two_branches, native_branches, moved_branches, application_branches, decided_run))

@@ -1,0 +1,152 @@
+"""Runs that branch from a snapshot have the results of their cold starts."""
+
+import json
+import os
+import shutil
+import signal
+import sys
+
+import shop
+from shop import ALLOW, ROOT
+
+# isort: split
+from branching import COLD, compare_with_cold, family_of, is_running, outputs, runs_in
+from command_test import CASES, DRYDOCK, wait_until
+
+NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.getuid() == 0 else {}
+RUN = ["run", "snapshot.json", ALLOW]
+ENDLESS = ["--set", "phases/hold=90 s", "--seed", "1..400"]
+
+
+def prepare(session, *arguments, **keys):
+    shutil.copy(os.environ["SNAPSHOT_SUBJECT"], session.folder)
+    lines = (CASES / "drills/snapshot.json").read_text().splitlines()
+    drill = json.loads("\n".join(lines[1:])) | keys
+    drill["programs"]["subject"]["run"] += arguments
+    (session.folder / "snapshot.json").write_text(json.dumps(drill))
+    return drill
+
+
+def equal_branches(session):
+    prepare(session)
+    done, runs, branches = compare_with_cold(session, "all kinds of state", RUN)
+    session.check("no state is broken", done.returncode == 0, done.stdout + done.stderr)
+    # Without faults, only the first seed has the beginning of the group.
+    session.check("each run with faults is a branch", branches == 9, branches)
+    session.check("each run is different", len({run["fingerprint"] for run in runs}) == len(runs) == 12)
+    began = {run["faults"][0]["began_ns"] for run in runs if run["faults"]}
+    session.check("each seed has its faults at another time", len(began) == 4, began)
+
+    session.run(*RUN, "--seed", 3, "--out", "alone")
+    alone = runs_in(outputs(session.folder / "alone")[0])
+    session.check("a seed does not depend on the others", alone == [run for run in runs if run["seed"] == 3])
+
+    program = shutil.copy(DRYDOCK, session.folder)
+    session.command("chmod", "-R", "a+rwX", session.folder)
+    done = session.command(program, *RUN, "-j", 5, "--out", "other", env={"HOME": session.folder}, **NOBODY)
+    cells, _, branches = outputs(session.folder / "other")
+    session.check("another user gets the same branches", branches == 9, done.stderr)
+    session.check("and the same results", runs_in(cells) == runs)
+
+
+def cold_starts(session):
+    for mode, reason in (("vfork", "vfork"), ("private", "private mapping")):
+        prepare(session, mode, seeds="1..2")
+        done, _, branches = compare_with_cold(session, mode, RUN)
+        session.check("its runs start cold", branches == 0 and reason in done.stderr, done.stderr)
+
+    drill = prepare(session, seeds="1..2")
+    # Each branch writes all this memory, and so has a copy of its own.
+    hungry = (
+        "import time; m = bytearray(b'x') * (150 << 20); print('ready')\n"
+        "while True: time.sleep(0.2); m[::4096] = b'y' * (len(m) // 4096)"
+    )
+    drill["programs"]["hungry"] = {"run": ["python3", "-c", hungry], "ready": {"line": "ready"}}
+    drill["phases"]["hold"] = "60 s"
+    (session.folder / "snapshot.json").write_text(json.dumps(drill))
+    done, runs, _ = compare_with_cold(session, "little memory", [*RUN, "--max-memory", "260MiB"])
+    session.check("the runs pass", done.returncode == 0 and "--max-memory" in done.stderr, done.stderr)
+
+    drill = prepare(session)
+    drill["programs"]["bystander"]["run"] = ["false"]
+    (session.folder / "snapshot.json").write_text(json.dumps(drill))
+    session.run(*RUN, "--out", "failed")
+    session.run(*RUN, "--out", "failed-cold", env=COLD)
+    cells, logs, _ = outputs(session.folder / "failed")
+    session.check("a failed start decides every run", cells == outputs(session.folder / "failed-cold")[0])
+    session.check("and each beginning runs once", len(logs) == 4, list(logs))
+
+    session.expect("a wrong variable", RUN, 2, "DRYDOCK_SNAPSHOTS", env=COLD | {"DRYDOCK_SNAPSHOTS": "no"})
+
+
+def with_branch(command):
+    """Returns the command's processes at a moment when it has a branch."""
+
+    def look():
+        family = family_of(command.pid)
+        return family if "drydock-branch" in family.values() else None
+
+    return wait_until(look)
+
+
+def no_leftovers(session):
+    prepare(session)
+    for ending in (signal.SIGINT, signal.SIGKILL):
+        with session.start(*RUN, *ENDLESS) as command:
+            family = with_branch(command)
+            command.send_signal(ending)
+            command.communicate()
+        gone = wait_until(lambda family=family: not any(map(is_running, family)))
+        session.check(f"no process outlives {ending.name}", gone, family)
+
+    words = [*RUN, "--set", "phases/hold=40 s", "-j", 2]
+    session.run(*words, "--out", "cold", env=COLD)
+    for victim in ("drydock-branch", "drydock-holder"):
+        with session.start(*words, "--out", "out") as command:
+            family = with_branch(command)
+            os.kill(next(pid for pid, name in family.items() if name == victim), signal.SIGKILL)
+            _, errors = command.communicate()
+        session.check(f"no process outlives the death of a {victim}", not any(map(is_running, family)))
+        cells = outputs(session.folder / "out")[0]
+        session.check("the results are the same", cells == outputs(session.folder / "cold")[0], errors)
+
+
+def own_seeds(session):
+    failing = [{"every": "number", "in": "round"}]
+    drill = prepare(session, checks=failing, seeds="2", shortcuts=False)
+    session.expect("a drill without shortcuts fails", [*RUN, "--out", "own"], 1)
+    prepare(session, checks=failing, seeds="2")
+    session.expect("so does one with them", [*RUN, "--out", "shared"], 1)
+    own, shared = (runs_in(outputs(session.folder / out)[0]) for out in ("own", "shared"))
+    session.check("only the runs with faults differ", [a == b for a, b in zip(own, shared)].count(True) == 1)
+    session.expect("a branch replays cold", ["replay", "shared/repro.json", ALLOW, "--run", 2], 1, "bit for bit")
+
+    repro = json.loads((session.folder / "own/repro.json").read_text())
+    del repro["scenario"]["shortcuts"]
+    (session.folder / "released.json").write_text(json.dumps(repro | {"format": "drydock-repro-2"}))
+    for number in range(1, 4):
+        words = ["replay", "released.json", ALLOW, "--run", number]
+        session.expect("a released repro keeps its own start", words, 1, "bit for bit")
+    session.expect("and shrinks", ["shrink", "released.json", ALLOW, "--out", "small"], 0, "shrunk from")
+    session.expect("to a file that replays", ["replay", "small/repro.json", ALLOW], 1, "bit for bit")
+
+    del drill["shortcuts"]
+    drill["programs"]["subject"]["run"].append("random")
+    (session.folder / "snapshot.json").write_text(json.dumps(drill))
+    search = ["explore", "snapshot.json", ALLOW, "--runs", 2]
+    for budget in ("0s", "5s"):
+        words = [*search, "--shrink-for", budget]
+        session.expect("a search replays its finding cold", words, 1, "two runs with the same seed differ")
+
+
+def branches_of_model(session):
+    """Every entry of the catalogue shows here whether beginning_of misses something that it changes."""
+    everywhere = os.environ | {"DRYDOCK_SNAPSHOTS": "all"}
+    for cluster in ("broker.conf", "pair", "dledger", "controller", "k8s", "two-groups"):
+        words = ["run", "--conf", ROOT / "docs/examples" / cluster, "--faults", "all", "--seed", 1]
+        _, runs, _ = compare_with_cold(session, cluster, words, env=everywhere)
+        session.check("it has many entries", len(runs) > 10, len(runs))
+
+
+if __name__ == "__main__":
+    sys.exit(shop.main(equal_branches, cold_starts, no_leftovers, own_seeds, branches_of_model))
