@@ -273,7 +273,7 @@ def refusals(drydock):
     cases = [
         (["replay", with_fault("nobody.json", do="process.kill", on="nobody")], "there is no process 'nobody'"),
         (["shrink", with_fault("undone.json", do="host.destroy", on="broker-a")], "is permanent or instantaneous"),
-        (["replay", drydock.write("old.json", {"format": "drydock-repro-1"})], "this drydock reads drydock-repro-3"),
+        (["replay", drydock.write("old.json", {"format": "drydock-repro-1"})], "this drydock reads drydock-repro-4"),
         (["runs", "newer.db"], "newer.db: the database has format version 2"),
         (["merge", "good.db", "newer.db", "--into", "made.db"], "newer.db: the database has format version 2"),
         (["explore", "--store", "foreign.db"], "foreign.db: is not a Drydock database"),

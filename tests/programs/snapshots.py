@@ -101,10 +101,10 @@ def no_leftovers(session):
 
     words = [*RUN, "--set", "phases/hold=40 s", "-j", 2]
     session.run(*words, "--out", "cold", env=COLD)
-    for victim in ("drydock-branch", "drydock-holder"):
+    for victim in ("drydock-branch", "drydock-holder", "snapshot-subjec"):
         with session.start(*words, "--out", "out") as command:
             family = with_branch(command)
-            os.kill(next(pid for pid, name in family.items() if name == victim), signal.SIGKILL)
+            os.kill([pid for pid, name in family.items() if name == victim][-1], signal.SIGKILL)
             _, errors = command.communicate()
         session.check(f"no process outlives the death of a {victim}", not any(map(is_running, family)))
         cells = outputs(session.folder / "out")[0]

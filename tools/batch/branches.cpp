@@ -142,7 +142,11 @@ void Branches::start(std::uint64_t number) {
   const BeginningKey key = key_of(*run, options_.keeps_log);
   if (!kept.contains(key)) {
     if (!is_awaited && !options_.more_follow) return;
-    kept[key] = std::make_shared<KeptSnapshot>(*run, options_.keeps_log);
+    try {
+      kept.emplace(key, std::make_shared<KeptSnapshot>(*run, options_.keeps_log));
+    } catch (const std::runtime_error& obstacle) {
+      return fmt::print(stderr, "drydock: a run starts cold, because of {}\n", obstacle.what());
+    }
   }
   running.snapshot = kept.at(key);
   if (is_awaited && !running.snapshot->is_awaited) --untouched_groups_;

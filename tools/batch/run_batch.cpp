@@ -81,6 +81,19 @@ reports::DrillResult run_batch(const scenarios::Experiment& experiment,
     return CellAndSeed{number % cell_count, options.seeds.first + number / cell_count};
   };
   reports::DrillResult result = unfinished_result(experiment);
+  const auto shares_beginning = [&](const scenarios::Cell& cell) {
+    const auto is_shared = [&](std::uint64_t seed) {
+      return seed_of_beginning(experiment, cell, seed) != seed;
+    };
+    // Of two consecutive seeds, at most one is the first of its group.
+    return options.seeds.count() > 1 &&
+           (is_shared(options.seeds.last) || is_shared(options.seeds.last - 1));
+  };
+  if (std::ranges::any_of(experiment.cells, shares_beginning)) {
+    result.facts.notes.add(reports::NoteKind::assumption,
+                           "seeds: four at a time share everything before the faults, so they try "
+                           "fewer starts; \"shortcuts\": false gives each its own");
+  }
   RunSpool spool(cell_count);
   std::uint64_t finished = 0;
   const RunSink keep = [&](std::size_t cell, const reports::RunResult& run, std::string_view json) {

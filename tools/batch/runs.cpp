@@ -105,7 +105,7 @@ Duration own_cpu_used() {
 }
 
 void run_each(const scenarios::Experiment& experiment, std::vector<WantedRun> wanted, int jobs,
-              const std::optional<std::string>& limit, const RunDone& done, bool more_follow) {
+              const std::optional<std::string>& limit, const RunDone& done) {
   for (WantedRun& run : wanted) {
     if (run.experiment == nullptr) run.experiment = &experiment;
   }
@@ -114,8 +114,7 @@ void run_each(const scenarios::Experiment& experiment, std::vector<WantedRun> wa
     return packed_run(run_from_snapshot(*run.experiment, *run.cell, run.seed, {.further = next}));
   };
   std::optional<Branches> branches;
-  if (may_branch(experiment))
-    branches.emplace(wanted, BranchOptions{.jobs = jobs, .more_follow = more_follow});
+  if (may_branch(experiment)) branches.emplace(wanted, BranchOptions{.jobs = jobs});
   WorkerPool pool(jobs, run_limit_of(limit, experiment), work);
   const auto take = [&](std::uint64_t number, const Answer& answer) {
     if (answer.out_of_memory()) throw OutOfMemory(answer.text);

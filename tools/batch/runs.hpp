@@ -35,10 +35,8 @@ reports::RunResult run_of(const Answer& answer, std::uint64_t seed);
 
 using RunDone = std::function<void(std::size_t index, reports::RunResult run)>;
 // Passes each judged run to `done` when it has finished. Throws Interrupted and OutOfMemory.
-// For `more_follow`, see BranchOptions.
 void run_each(const scenarios::Experiment& experiment, std::vector<WantedRun> wanted, int jobs,
-              const std::optional<std::string>& limit, const RunDone& done,
-              bool more_follow = false);
+              const std::optional<std::string>& limit, const RunDone& done);
 // Judged, in the same order. `limit`: see `limit_of`. Throws Interrupted and OutOfMemory.
 std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment,
                                          const std::vector<WantedRun>& wanted, int jobs,

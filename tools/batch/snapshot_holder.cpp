@@ -75,7 +75,11 @@ class Holder {
   // so would every run with that beginning.
   void answer(const BranchAnswer& result) {
     const std::string bytes = packed(result.log) + packed_run(result.run);
-    if (connection_.get() >= 0) ::_exit(send_frame(connection_.get(), bytes) ? 0 : 1);
+    if (connection_) {
+      // A run that has given up may have lacked something that a cold one has, such as memory.
+      if (!result.run.fingerprint.empty()) send_frame(connection_.get(), bytes);
+      ::_exit(0);
+    }
     for (;;) {
       const OwnedDescriptor worker = next_worker();
       if (receive_frame(worker.get()) && send_frame(worker.get(), "") &&
@@ -102,7 +106,7 @@ class Holder {
 
   static OwnedDescriptor next_worker() {
     OwnedDescriptor worker = receive_descriptor(kRequests);
-    if (worker.get() < 0) ::_exit(1);
+    if (!worker) ::_exit(1);
     return worker;
   }
 
@@ -110,7 +114,7 @@ class Holder {
   void start_branches(sim::traced::Snapshot& snapshot) {
     const sigset_t taken = mask_signals(SIG_BLOCK);
     const OwnedDescriptor signals(::signalfd(-1, &taken, SFD_CLOEXEC | SFD_NONBLOCK));
-    if (signals.get() < 0) throw sim::traced::CannotCopy("signalfd is refused");
+    if (!signals) throw sim::traced::CannotCopy("signalfd is refused");
     cpu_of_originals_ = cpu_of_family(::getpid()) - own_cpu_used();
     for (;;) {
       const bool is_asked = await_news(signals.get());
@@ -231,7 +235,7 @@ std::optional<BranchAnswer> SnapshotHolder::ask(const scenarios::Continuation& n
   const std::optional<std::string> result = receive_frame(own.get());
   const std::optional<std::string> cpu = receive_frame(own.get());
   if (!result || !cpu) {
-    fmt::print(stderr, "drydock: a branch of a snapshot has failed, so its run starts cold\n");
+    fmt::print(stderr, "drydock: a branch of a snapshot has no result, so its run starts cold\n");
     return std::nullopt;
   }
   BranchAnswer answer{.run = {}, .log = {}, .cpu = unpacked<Duration>(*cpu)};

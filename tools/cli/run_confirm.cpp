@@ -166,15 +166,13 @@ class JarChecker {
       fmt::print(stderr, "drydock: some rows need further seeds\n");
     announce_jar_runs(wanted.size(), jobs);
     std::size_t done = 0;
-    run_each(
-        first, wanted, jobs, options_.limit,
-        [&](std::size_t i, const reports::RunResult& made) {
-          const reports::JarRun run = jar_run_of(made);
-          // A run without figures can have failed because of this machine.
-          if (made.has_figures()) present(runs[i].first->kept).keep(run);
-          take(*runs[i].first, run, fmt::format("{} of {}", ++done, runs.size()));
-        },
-        /*more_follow=*/true);
+    run_each(first, wanted, jobs, options_.limit,
+             [&](std::size_t i, const reports::RunResult& made) {
+               const reports::JarRun run = jar_run_of(made);
+               // A run without figures can have failed because of this machine.
+               if (made.has_figures()) present(runs[i].first->kept).keep(run);
+               take(*runs[i].first, run, fmt::format("{} of {}", ++done, runs.size()));
+             });
   }
 
   void take(JarSubject& subject, reports::JarRun run, const std::string& progress) {

@@ -61,6 +61,14 @@ json applying_checks(const Drill& drill, const Cell& cell) {
   return applies;
 }
 
+// A seed that shares its beginning has its faults later. They would then miss the event that ends
+// the phase `warm`, or the time in which a producer has its full rate.
+bool may_delay_faults(const Drill& drill) {
+  const auto has_schedule = [](const ProducerSpec& each) { return each.thin || each.messages; };
+  return drill.phases.warm.until != PhaseEnd::event &&
+         std::ranges::none_of(drill.producers, has_schedule);
+}
+
 }  // namespace
 
 bool runs_real_code(const Experiment& experiment) {
@@ -72,12 +80,11 @@ bool takes_shortcuts(const Experiment& experiment, const Cell& cell) {
   return runs_real_code(experiment) && drill_of(experiment, cell).shortcuts;
 }
 
-// Without faults, the beginning is what the seeds are to vary. If an event ends the phase `warm`,
-// the faults are aimed at that event, and must not be delayed.
+// Without faults, the beginning is what the seeds are to vary.
 std::uint64_t seed_of_beginning(const Experiment& experiment, const Cell& cell,
                                 std::uint64_t seed) {
   const bool shares = takes_shortcuts(experiment, cell) && !cell.faults.empty() &&
-                      drill_of(experiment, cell).phases.warm.until != PhaseEnd::event;
+                      may_delay_faults(drill_of(experiment, cell));
   return shares ? first_seed_in_group(seed) : seed;
 }
 
