@@ -15,7 +15,7 @@
 namespace drydock::sim::traced {
 namespace {
 
-constexpr Word kPieceBytes = 64 << 10;
+constexpr Word kCopiedPieceBytes = 64 << 10;
 // Reading anonymous memory allocates its unused pages too.
 constexpr Word kUnownedBytesMax = Word{1} << 30;
 // A program has no descriptor above kLentDescriptor, so a new one gets this number.
@@ -79,11 +79,11 @@ std::vector<MemoryArea> special_areas(const std::string& file) {
 
 // It leaves a hole for each piece of zeros, and returns the number of bytes that it could read.
 Word copy_range(int from, Word from_offset, int to, Word to_offset, Word bytes) {
-  std::vector<char> piece(kPieceBytes);
+  std::vector<char> piece(kCopiedPieceBytes);
   Word done = 0;
   while (done < bytes) {
     const ssize_t count =
-        pread(from, piece.data(), std::min(kPieceBytes, bytes - done), from_offset + done);
+        pread(from, piece.data(), std::min(kCopiedPieceBytes, bytes - done), from_offset + done);
     if (count <= 0) break;
     if (std::ranges::any_of(std::span(piece).first(count), [](char each) { return each != 0; }))
       check_real(pwrite(to, piece.data(), count, to_offset + done) == count, "pwrite");

@@ -37,7 +37,7 @@ def compare_with_cold(session, name, words, **options):
     session.check(f"{name}: the status is equal", done.returncode == cold.returncode != 2, done.stderr)
     cells, logs, branches = outputs(session.folder / "out")
     cold_cells, cold_logs, cold_branches = outputs(session.folder / "cold")
-    session.check(f"{name}: the results are equal", cells == cold_cells, differences(cells, cold_cells))
+    session.check(f"{name}: the results are equal", cells == cold_cells, str(differences(cells, cold_cells)))
     session.check(f"{name}: the logs are equal", logs == cold_logs and cold_branches == 0)
     return done, runs_in(cells), branches
 

@@ -4,12 +4,13 @@ import json
 import shutil
 import sys
 
-from jars import ROOT, WORLD, drill, main
+from jars import CASES, EQUAL, POWER_LOSS, ROOT, WORLD, drill, main
 
 # isort: split
 from branching import compare_with_cold, outputs, runs_in
 
 FAST = ["--set", "timing/pre_touch=instant", "--boot-time", "1s", "--rate", "5/s", "--kinds", "ordinary"]
+ONE_START = ["--set", "/start_seed=1", "--seed", "1..4"]
 NO_WHEEL = {"timerWheelEnable": False}
 SHORT = {"prepare": "60 s", "warm": "1 s", "inject": "1 s", "hold": "8 s", "heal": "1 s", "settle": "3 s"}
 FAULTS = {
@@ -21,9 +22,9 @@ FAULTS = {
 
 def all_branch(session, name, words, count):
     _, runs, branches = compare_with_cold(session, name, ["run", *words])
-    session.check(f"{name}: {count} runs are branches", branches == count, branches)
+    session.check(f"{name}: {count} runs are branches", branches == count, str(branches))
     fingerprints = {run["fingerprint"] for run in runs if run["fingerprint"]}
-    session.check(f"{name}: each has another fingerprint", len(fingerprints) == len(runs), len(fingerprints))
+    session.check(f"{name}: each has another fingerprint", len(fingerprints) == len(runs))
 
 
 def cluster(session, slaves, conf=NO_WHEEL, **mode):
@@ -36,13 +37,14 @@ def cluster(session, slaves, conf=NO_WHEEL, **mode):
         demands="safety",
         load={"producers": {"p": {"rate": "5/s"}}, "consumers": {"c": {}}},
         faults=FAULTS,
+        start_seed=1,
     )
     return [file, *WORLD]
 
 
 def two_branches(session):
     hang = FAULTS["hang"][0] | {"for": "1 s"}
-    file = drill(session, hang, conf={"a": NO_WHEEL}, load={"producers": {"p": {"rate": "5/s"}}})
+    file = drill(session, hang, conf={"a": NO_WHEEL}, load={"producers": {"p": {"rate": "5/s"}}}, start_seed=1)
     all_branch(session, "one broker", [file, *WORLD, "--seed", "1..2"], 2)
 
 
@@ -59,7 +61,7 @@ def native_branches(session):
 def moved_branches(session):
     for mode in ("fenced", "k8s-pv", "shared-fs"):
         job = ["--conf", ROOT / "docs/examples/broker.conf", "--ha", mode, "--set", "timerWheelEnable=false"]
-        words = [*job, "--faults", "process-kill,destroyed", *FAST, *WORLD, "--seed", "1..4"]
+        words = [*job, "--faults", "process-kill,destroyed", *FAST, *WORLD, *ONE_START]
         all_branch(session, mode, words, 8)
 
 
@@ -68,10 +70,23 @@ def application_branches(session):
     session.check("it builds", session.command("mvn", "-q", "-B", "package").returncode == 0)
     job = ["--conf", "broker.conf", "--conf", "programs.json", "--allow-programs", "--faults", "all"]
     _, runs, branches = compare_with_cold(session, "the main job", ["run", *job])
-    session.check(f"its {len(runs)} runs are branches", branches == len(runs) > 10, branches)
+    session.check(f"its {len(runs)} runs are branches", branches == len(runs) > 10, str(branches))
     # Each run has a log of the servers and one of the programs.
     all_branch(session, "on the jars", ["drill.json", "--allow-programs", *WORLD, "--seed", 1], 2 * 3)
-    all_branch(session, "PostgreSQL", ["postgres.json", "--allow-programs", "--seed", 1], 3)
+    all_branch(session, "PostgreSQL", ["postgres.json", "--allow-programs", "--seed", 1], 2)
+
+
+def released_repro(session):
+    """A file of an earlier release names no shortcuts, and must be replayed without them."""
+    file = drill(session, POWER_LOSS, rocketmq="4.9.4", expectations=["send.acked = 0"], shortcuts=False)
+    session.expect("a run without shortcuts fails", ["run", file, *WORLD, "--seed", 2, "--out", "out"], 1)
+    repro = json.loads((session.folder / "out/repro.json").read_text())
+    del repro["scenario"]["shortcuts"]
+    for version, words in ((3, EQUAL), (4, "on another way")):
+        (session.folder / "repro.json").write_text(json.dumps(repro | {"format": f"drydock-repro-{version}"}))
+        session.expect(f"version {version} says '{words}'", ["replay", "repro.json"], 1, words)
+    stored = CASES / "formats/0.5.0/repro.json"
+    session.expect("a stored file of version 4 still fails", ["replay", stored], 1, "the same failure")
 
 
 def decided_run(session):
@@ -90,4 +105,4 @@ def decided_run(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(two_branches, native_branches, moved_branches, application_branches, decided_run))
+    sys.exit(main(two_branches, native_branches, moved_branches, application_branches, released_repro, decided_run))

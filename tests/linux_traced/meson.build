@@ -84,7 +84,7 @@ jar_tests = {
     'late_request'],
   'jar_settings.py': ['dledger_pool', 'beyond_model', 'generated'],
   'jar_snapshots.py': ['two_branches', 'native_branches', 'moved_branches', 'application_branches',
-    'decided_run'],
+    'released_repro', 'decided_run'],
   'jar_steps.py': ['subscriptions', 'order', 'steps', 'partial_reset', 'reset_beside_pops',
     'broadcast_reset'],
   'jar_upgrade.py': ['bad_upgrades', 'missing_release', 'changed_keys', 'failed_rollback', 'classic',

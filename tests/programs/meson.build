@@ -23,10 +23,11 @@ program_tests = {
   'searches.py': ['search'],
   'services.py': ['spring_on_model', 'spring_on_jars', 'spring_with_postgres', 'go_client', 'go_consumers',
     'mqadmin'],
-  'snapshots.py': ['equal_branches', 'cold_starts', 'no_leftovers', 'own_seeds', 'branches_of_model'],
+  'snapshots.py': ['equal_branches', 'cold_starts', 'no_leftovers', 'own_seeds', 'cold_replays',
+    'branches_of_model'],
 }
 costly_program_tests = {'java_clients': 'full', 'correct_service': 'full', 'usual_mistakes': 'long',
-  'branches_of_model': 'full'}
+  'branches_of_model': 'full', 'cold_starts': 'full', 'no_leftovers': 'full'}
 foreach file, parts : program_tests
   foreach part : parts
     test('programs-' + part, python3, args: [files(file), part],

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import signal
 import sys
@@ -22,6 +23,7 @@ def prepare(session, *arguments, **keys):
     shutil.copy(os.environ["SNAPSHOT_SUBJECT"], session.folder)
     lines = (CASES / "drills/snapshot.json").read_text().splitlines()
     drill = json.loads("\n".join(lines[1:])) | keys
+    drill = {key: value for key, value in drill.items() if value is not None}
     drill["programs"]["subject"]["run"] += arguments
     (session.folder / "snapshot.json").write_text(json.dumps(drill))
     return drill
@@ -31,11 +33,11 @@ def equal_branches(session):
     prepare(session)
     done, runs, branches = compare_with_cold(session, "all kinds of state", RUN)
     session.check("no state is broken", done.returncode == 0, done.stdout + done.stderr)
-    # Without faults, only the first seed has the beginning of the group.
-    session.check("each run with faults is a branch", branches == 9, branches)
+    session.check("each run is a branch", branches == 12, str(branches))
+    session.check("a note names the shared start", "start_seed" in done.stdout, done.stdout)
     session.check("each run is different", len({run["fingerprint"] for run in runs}) == len(runs) == 12)
     began = {run["faults"][0]["began_ns"] for run in runs if run["faults"]}
-    session.check("each seed has its faults at another time", len(began) == 4, began)
+    session.check("each seed has its faults at another time", len(began) == 4, str(began))
 
     session.run(*RUN, "--seed", 3, "--out", "alone")
     alone = runs_in(outputs(session.folder / "alone")[0])
@@ -45,7 +47,7 @@ def equal_branches(session):
     session.command("chmod", "-R", "a+rwX", session.folder)
     done = session.command(program, *RUN, "-j", 5, "--out", "other", env={"HOME": session.folder}, **NOBODY)
     cells, _, branches = outputs(session.folder / "other")
-    session.check("another user gets the same branches", branches == 9, done.stderr)
+    session.check("another user gets the same branches", branches == 12, done.stderr)
     session.check("and the same results", runs_in(cells) == runs)
 
 
@@ -74,7 +76,7 @@ def cold_starts(session):
     session.run(*RUN, "--out", "failed-cold", env=COLD)
     cells, logs, _ = outputs(session.folder / "failed")
     session.check("a failed start decides every run", cells == outputs(session.folder / "failed-cold")[0])
-    session.check("and each beginning runs once", len(logs) == 4, list(logs))
+    session.check("and the beginning runs once", len(logs) == 1, str(list(logs)))
 
     session.expect("a wrong variable", RUN, 2, "DRYDOCK_SNAPSHOTS", env=COLD | {"DRYDOCK_SNAPSHOTS": "no"})
 
@@ -97,7 +99,7 @@ def no_leftovers(session):
             command.send_signal(ending)
             command.communicate()
         gone = wait_until(lambda family=family: not any(map(is_running, family)))
-        session.check(f"no process outlives {ending.name}", gone, family)
+        session.check(f"no process outlives {ending.name}", gone, str(family))
 
     words = [*RUN, "--set", "phases/hold=40 s", "-j", 2]
     session.run(*words, "--out", "cold", env=COLD)
@@ -112,30 +114,32 @@ def no_leftovers(session):
 
 
 def own_seeds(session):
-    failing = [{"every": "number", "in": "round"}]
-    drill = prepare(session, checks=failing, seeds="2", shortcuts=False)
-    session.expect("a drill without shortcuts fails", [*RUN, "--out", "own"], 1)
-    prepare(session, checks=failing, seeds="2")
-    session.expect("so does one with them", [*RUN, "--out", "shared"], 1)
-    own, shared = (runs_in(outputs(session.folder / out)[0]) for out in ("own", "shared"))
-    session.check("only the runs with faults differ", [a == b for a, b in zip(own, shared)].count(True) == 1)
-    session.expect("a branch replays cold", ["replay", "shared/repro.json", ALLOW, "--run", 2], 1, "bit for bit")
+    """Without start_seed, a fault keeps its time, and the control has the beginning of its seed."""
+    prepare(session, start_seed=None, seeds="3..4")
+    _, runs, branches = compare_with_cold(session, "two seeds", RUN)
+    session.check("their cells are branches", branches == 6, str(branches))
+    delays = {round(run["faults"][0]["began_ns"] - warm_start(session, run), -5) for run in runs if run["faults"]}
+    session.check("each fault comes 1,250 ms after the clients", delays == {1.25e9}, str(delays))
+    prepare(session, start_seed="1")
+    session.expect("a seed in quotes is refused", RUN, 2, "/start_seed")
 
-    repro = json.loads((session.folder / "own/repro.json").read_text())
-    del repro["scenario"]["shortcuts"]
-    (session.folder / "released.json").write_text(json.dumps(repro | {"format": "drydock-repro-2"}))
-    for number in range(1, 4):
-        words = ["replay", "released.json", ALLOW, "--run", number]
-        session.expect("a released repro keeps its own start", words, 1, "bit for bit")
-    session.expect("and shrinks", ["shrink", "released.json", ALLOW, "--out", "small"], 0, "shrunk from")
+
+def warm_start(session, run):
+    log = (session.folder / f"out/program-logs/kill.seed-{run['seed']}.programs.log").read_text()
+    return float(re.search(r"([\d.]+) subject#1 drydock: the program starts", log)[1]) * 1e9
+
+
+def cold_replays(session):
+    drill = prepare(session, checks=[{"every": "number", "in": "round"}], seeds="2")
+    session.expect("a drill fails", [*RUN, "--out", "out"], 1)
+    session.expect("its branch replays cold", ["replay", "out/repro.json", ALLOW], 1, "bit for bit")
+    session.expect("it shrinks", ["shrink", "out/repro.json", ALLOW, "--out", "small"], 0, "shrunk from")
     session.expect("to a file that replays", ["replay", "small/repro.json", ALLOW], 1, "bit for bit")
 
-    del drill["shortcuts"]
     drill["programs"]["subject"]["run"].append("random")
     (session.folder / "snapshot.json").write_text(json.dumps(drill))
-    search = ["explore", "snapshot.json", ALLOW, "--runs", 2]
     for budget in ("0s", "5s"):
-        words = [*search, "--shrink-for", budget]
+        words = ["explore", "snapshot.json", ALLOW, "--runs", 2, "--shrink-for", budget]
         session.expect("a search replays its finding cold", words, 1, "two runs with the same seed differ")
 
 
@@ -145,8 +149,8 @@ def branches_of_model(session):
     for cluster in ("broker.conf", "pair", "dledger", "controller", "k8s", "two-groups"):
         words = ["run", "--conf", ROOT / "docs/examples" / cluster, "--faults", "all", "--seed", 1]
         _, runs, _ = compare_with_cold(session, cluster, words, env=everywhere)
-        session.check("it has many entries", len(runs) > 10, len(runs))
+        session.check("it has many entries", len(runs) > 10, str(len(runs)))
 
 
 if __name__ == "__main__":
-    sys.exit(shop.main(equal_branches, cold_starts, no_leftovers, own_seeds, branches_of_model))
+    sys.exit(shop.main(equal_branches, cold_starts, no_leftovers, own_seeds, cold_replays, branches_of_model))

@@ -129,8 +129,10 @@ void Branches::plan() {
   order_.resize(groups_.size());
   std::ranges::iota(order_, 0);
   std::ranges::stable_sort(order_, {}, [&places](std::uint64_t number) { return places[number]; });
-  untouched_groups_ =
-      std::ranges::count(places, 1, &std::pair<std::uint64_t, std::int64_t>::second);
+  for (const auto& [group, runs] : unrun_) {
+    if (runs == 1) single_groups_.insert(group);
+  }
+  untouched_groups_ = std::ssize(unrun_) - std::ssize(single_groups_);
 }
 
 void Branches::start(std::uint64_t number) {
@@ -161,7 +163,7 @@ void Branches::leave_beginning(std::uint64_t number) {
   if (running.snapshot == nullptr) return;
   running.since = Clock::now();
   if (!std::exchange(running.snapshot->is_ready, true))
-    time_of_beginning_ = running.since - running.snapshot->started;
+    beginning_time_ = running.since - running.snapshot->started;
 }
 
 void Branches::end(std::uint64_t number, bool has_finished) {
@@ -172,20 +174,25 @@ void Branches::end(std::uint64_t number, bool has_finished) {
     ++unrun_[groups_.at(number)];
     return;
   }
-  ++finished_;
-  time_of_finished_ += Clock::now() - ended.since;
+  single_groups_.erase(groups_.at(number));
+  Mean& time = ended.snapshot == nullptr ? cold_time_ : branch_time_;
+  time.sum += Clock::now() - ended.since;
+  ++time.count;
   estimate_rest();
 }
 
 void Branches::estimate_rest() const {
-  const std::int64_t left = std::ssize(groups_) - finished_;
+  const std::int64_t left = std::ssize(groups_) - branch_time_.count - cold_time_.count;
   if (left <= 0) return;
-  const Clock::duration each = time_of_finished_ / finished_;
-  Clock::duration work =
-      each * left + time_of_beginning_ * std::max<std::int64_t>(untouched_groups_, 0);
+  const Clock::duration branch = branch_time_.value_or(cold_time_.value_or({}));
+  const Clock::duration cold = cold_time_.value_or(branch + beginning_time_);
+  const std::int64_t singles = std::ssize(single_groups_);
+  Clock::duration work = cold * singles + branch * (left - singles) +
+                         beginning_time_ * std::max<std::int64_t>(untouched_groups_, 0);
   for (const auto& [number, running] : running_) {
+    const Clock::duration passed = Clock::now() - running.since;
     if (running.snapshot == nullptr || running.snapshot->is_ready)
-      work -= std::min(Clock::now() - running.since, each);
+      work -= std::min(passed, single_groups_.contains(groups_.at(number)) ? cold : branch);
   }
   expect_time_per_run(work / std::min<std::int64_t>(options_.jobs, left) / left);
 }

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "scenarios/src/world_sim/runner.hpp"
@@ -68,6 +69,15 @@ class Branches {
     std::shared_ptr<KeptSnapshot> snapshot = nullptr;
   };
 
+  struct Mean {
+    Clock::duration sum{};
+    std::int64_t count = 0;
+
+    Clock::duration value_or(Clock::duration other) const {
+      return count > 0 ? sum / count : other;
+    }
+  };
+
   void plan();
   void estimate_rest() const;
 
@@ -77,10 +87,11 @@ class Branches {
   std::vector<std::uint64_t> order_;             // The numbers.
   std::map<std::uint64_t, std::int64_t> unrun_;  // By group, the runs that have not started.
   std::map<std::uint64_t, Running> running_;     // By number.
-  std::int64_t untouched_groups_ = 0;            // These will need a snapshot.
-  std::int64_t finished_ = 0;
-  Clock::duration time_of_finished_{};
-  Clock::duration time_of_beginning_{};  // That of the latest snapshot.
+  std::set<std::uint64_t> single_groups_;        // Their runs start cold.
+  std::int64_t untouched_groups_ = 0;            // The others that will need a snapshot.
+  Mean branch_time_;
+  Mean cold_time_;
+  Clock::duration beginning_time_{};  // That of the latest snapshot.
 };
 
 // In a worker, this makes the run in a branch if Branches::start has prepared one, and else cold.

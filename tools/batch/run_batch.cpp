@@ -81,18 +81,12 @@ reports::DrillResult run_batch(const scenarios::Experiment& experiment,
     return CellAndSeed{number % cell_count, options.seeds.first + number / cell_count};
   };
   reports::DrillResult result = unfinished_result(experiment);
-  const auto shares_beginning = [&](const scenarios::Cell& cell) {
-    const auto is_shared = [&](std::uint64_t seed) {
-      return seed_of_beginning(experiment, cell, seed) != seed;
-    };
-    // Of two consecutive seeds, at most one is the first of its group.
-    return options.seeds.count() > 1 &&
-           (is_shared(options.seeds.last) || is_shared(options.seeds.last - 1));
-  };
-  if (std::ranges::any_of(experiment.cells, shares_beginning)) {
-    result.facts.notes.add(reports::NoteKind::assumption,
-                           "seeds: four at a time share everything before the faults, so they try "
-                           "fewer starts; \"shortcuts\": false gives each its own");
+  if (experiment.drill.start_seed && experiment.world().virtual_time) {
+    result.facts.notes.add(
+        reports::NoteKind::notice,
+        fmt::format("All seeds have the start of seed {}, and the faults of other seeds come up to "
+                    "a second later. Remove start_seed to give each seed its own start.",
+                    *experiment.drill.start_seed));
   }
   RunSpool spool(cell_count);
   std::uint64_t finished = 0;

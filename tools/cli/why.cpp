@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/record/advice.hpp"
@@ -86,6 +87,28 @@ reports::DrillResult judged(const scenarios::Experiment& experiment,
   return drill;
 }
 
+// Each change costs only one start if the seeds share it. That moves their faults, so it is used
+// only if all of them still fail in one way. Returns true after replacing the experiment and its
+// result.
+bool share_start(const AdviceRuns& means, std::vector<WantedRun> runs, const PoolOptions& options,
+                 scenarios::Experiment& experiment, reports::DrillResult& result) {
+  const scenarios::Cell& cell = experiment.cells.front();
+  const scenarios::Drill& drill = drill_of(experiment, cell);
+  if (!experiment.world().traced || runs.size() < 2 || drill.start_seed || cell.faults.empty())
+    return false;
+  scenarios::Trial trial = trial_of(experiment, cell, drill.seeds.first);
+  trial.scenario.set_json("/start_seed", std::to_string(trial.seed));
+  scenarios::Experiment shared = means.load(trial);
+  for (WantedRun& run : runs) run.cell = &shared.cells.front();
+  reports::DrillResult tried = judged(shared, runs, options);
+  std::set<std::string> signatures;
+  for (const reports::RunResult& run : tried.cells.front().runs) signatures.insert(run.signature);
+  if (signatures.size() > 1 || signatures.contains("")) return false;
+  experiment = std::move(shared);
+  result = std::move(tried);
+  return true;
+}
+
 // Shows the judgement of the runs, and returns the status of the search for a remedy. A failure
 // with a remedy is a success of that search. A failure without a loss and without a remedy leaves
 // it open.
@@ -138,7 +161,7 @@ void limit_search(const std::optional<std::string>& given, const reports::WorldR
 
 int why(const WhyOptions& options) {
   AdviceRuns means{{jobs_of(options.pool.jobs), options.pool.limit}};
-  const scenarios::Experiment experiment = subject_of(options, means);
+  scenarios::Experiment experiment = subject_of(options, means);
   const reports::WorldRow& world = experiment.world();
   const scenarios::Drill& drill = drill_of(experiment, experiment.cells.front());
   if (drill.brokers.empty()) {
@@ -160,7 +183,9 @@ int why(const WhyOptions& options) {
   limit_search(options.budget, world, untried, means);
   print_cluster_warnings(experiment.facts);
   announce_unmeasurable(experiment);
-  reports::DrillResult result = judged(experiment, runs, options.pool);
+  reports::DrillResult result;
+  if (!share_start(means, runs, options.pool, experiment, result))
+    result = judged(experiment, runs, options.pool);
   std::vector<std::string> idle;
   const reports::Rows changes = [&] {
     const Progress progress(std::nullopt, "search for a fix");

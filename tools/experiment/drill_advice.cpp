@@ -95,6 +95,9 @@ scenarios::Adviser adviser_for(const scenarios::Experiment& experiment, const Ad
                       run.seed + (seeds == scenarios::SeedChoice::fresh ? kFreshOffset : 0);
                   trials.back().push_back(
                       with_remedies(trial_of(experiment, *seen.cell, seed), change));
+                  // A shared start that the change has made harmless by chance must not confirm it.
+                  if (seeds == scenarios::SeedChoice::fresh)
+                    trials.back().back().scenario.erase("/start_seed");
                 }
               }
             } catch (const scenarios::InputError&) {

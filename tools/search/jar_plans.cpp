@@ -121,7 +121,7 @@ scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed) const {
     const scenarios::Experiment experiment = scenarios::load_trial(drawn.trial);
     return beginning_of(experiment, experiment.cells.front());
   };
-  const std::string wanted = beginning_in(draw(scenarios::first_seed_in_group(seed), 0));
+  const std::string wanted = beginning_in(draw(first_seed_in_group(seed), 0));
   for (int attempt = 0; attempt < kFittingDrawsMax; ++attempt) {
     scenarios::DrawnTrial drawn = draw(seed, attempt);
     if (beginning_in(drawn) == wanted) return drawn;
@@ -130,7 +130,7 @@ scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed) const {
 }
 
 scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed, int attempt) const {
-  const std::uint64_t group = (seed - 1) / scenarios::kSeedsPerBeginning;
+  const std::uint64_t group = (seed - 1) / kSeedsPerGroup;
   const std::size_t turn = group % turns_.size();
   const std::size_t cluster = turns_[turn];
   const std::uint64_t earlier_groups = group / turns_.size() * std::ranges::count(turns_, cluster) +

@@ -94,7 +94,7 @@ class ProgramSearch final : public TracedSearch {
  private:
   scenarios::DrawnTrial draw(std::uint64_t seed) const override {
     RandomStream random(seed, "program-plans");
-    RandomStream of_group(scenarios::first_seed_in_group(seed), "program-cells");
+    RandomStream of_group(first_seed_in_group(seed), "program-cells");
     const scenarios::Cell& cell = experiment_.cells[of_group.below(experiment_.cells.size())];
     const scenarios::Drill& drill = drill_of(experiment_, cell);
     scenarios::Trial trial = trial_of(experiment_, cell, seed);

@@ -8,6 +8,13 @@
 
 namespace drydock::cli {
 
+// In a search of real code, seeds 1 to 4 have the beginning of seed 1, seeds 5 to 8 that of seed 5,
+// and so on. A larger group would save little more, and would try fewer clusters.
+inline constexpr std::uint64_t kSeedsPerGroup = 4;
+constexpr std::uint64_t first_seed_in_group(std::uint64_t seed) {
+  return seed == 0 ? 0 : seed - (seed - 1) % kSeedsPerGroup;
+}
+
 struct ExploreOptions {
   ExperimentOptions experiment;    // Without a scenario: the modes.
   std::vector<std::string> modes;  // None: all.

@@ -109,8 +109,6 @@ scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& poo
   };
   scenarios::ShrinkMeans means = scenarios::shrink_means();
   means.schedules_max = 1;
-  const scenarios::Experiment first = trials.load(trials.first());
-  means.seed_without_faults = seed_of_beginning(first, first.cells.front(), trials.first().seed);
   means.run = [&](const Trial& trial) {
     Outcome outcome = runs.run(trial);
     if (!outcome.jars) outcome.jars = trials.recorded().jars;  // Its worker has crashed.

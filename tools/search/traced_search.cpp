@@ -24,19 +24,25 @@ TracedSearch::TracedSearch(const ExploreOptions& options)
       shrink_for_(duration_of("--shrink-for", options.shrink_for.value_or("5 min"))),
       pool_(pool_for_jars(options.pool)) {}
 
+scenarios::DrawnTrial TracedSearch::draw_in_group(std::uint64_t seed) const {
+  scenarios::DrawnTrial drawn = draw(seed);
+  drawn.trial.scenario.set_json("/start_seed", std::to_string(first_seed_in_group(seed)));
+  return drawn;
+}
+
 scenarios::Experiment TracedSearch::load(const scenarios::Trial& trial) const {
   return load_on_recorded_jars(facts.jars, "the search", options_.real.home, trial);
 }
 
 Branches TracedSearch::branches_for(std::vector<std::uint64_t> seeds, const StopRule& rule) const {
   std::vector<std::uint64_t> groups(seeds.size());
-  std::ranges::transform(seeds, groups.begin(), scenarios::first_seed_in_group);
+  std::ranges::transform(seeds, groups.begin(), first_seed_in_group);
   const auto run_at = [this, seeds = std::move(seeds), &rule,
                        latest = std::make_shared<scenarios::Experiment>()](
                           std::uint64_t number) -> std::optional<WantedRun> {
     if (rule.out_of_time()) return std::nullopt;
     try {
-      *latest = load(draw(seeds[number]).trial);
+      *latest = load(draw_in_group(seeds[number]).trial);
     } catch (const scenarios::InputError&) {
       return std::nullopt;  // The run's worker reports it.
     }
@@ -52,7 +58,7 @@ bool TracedSearch::search(Seeds seeds, const StopRule& rule, Progress& progress,
        made += count) {
     const auto wanted = [&](std::size_t i) {
       const std::int64_t index = made + static_cast<std::int64_t>(i);
-      return ExploredRun{draw(seeds.at(index)), {}, (index + 1) % kRepeatEvery == 0};
+      return ExploredRun{draw_in_group(seeds.at(index)), {}, (index + 1) % kRepeatEvery == 0};
     };
     const auto work = [&](std::size_t i, const scenarios::FurtherRuns& began) {
       if (rule.out_of_time()) return scenarios::Outcome{.signature = kNotStarted};

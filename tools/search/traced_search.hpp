@@ -31,6 +31,7 @@ class TracedSearch : public SearchWorld {
   std::string replay_flags_;  // They follow the file in the command that repeats a failure.
 
  private:
+  scenarios::DrawnTrial draw_in_group(std::uint64_t seed) const;
   scenarios::Experiment load(const scenarios::Trial& trial) const;
   Branches branches_for(std::vector<std::uint64_t> seeds, const StopRule& rule) const;
 

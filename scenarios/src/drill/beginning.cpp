@@ -16,8 +16,8 @@ using nlohmann::json;
 
 json scenario_without_continuation(const Drill& drill) {
   json scenario = json::parse(drill.canonical);
-  for (const char* const key : {"format", "drill", "title", "why", "seeds", "demands", "phases",
-                                "faults", "matrix", "expectations", "allow"})
+  for (const char* const key : {"format", "drill", "title", "why", "seeds", "start_seed", "demands",
+                                "phases", "faults", "matrix", "expectations", "allow"})
     scenario.erase(key);
   return scenario;
 }
@@ -61,14 +61,6 @@ json applying_checks(const Drill& drill, const Cell& cell) {
   return applies;
 }
 
-// A seed that shares its beginning has its faults later. They would then miss the event that ends
-// the phase `warm`, or the time in which a producer has its full rate.
-bool may_delay_faults(const Drill& drill) {
-  const auto has_schedule = [](const ProducerSpec& each) { return each.thin || each.messages; };
-  return drill.phases.warm.until != PhaseEnd::event &&
-         std::ranges::none_of(drill.producers, has_schedule);
-}
-
 }  // namespace
 
 bool runs_real_code(const Experiment& experiment) {
@@ -80,12 +72,10 @@ bool takes_shortcuts(const Experiment& experiment, const Cell& cell) {
   return runs_real_code(experiment) && drill_of(experiment, cell).shortcuts;
 }
 
-// Without faults, the beginning is what the seeds are to vary.
 std::uint64_t seed_of_beginning(const Experiment& experiment, const Cell& cell,
                                 std::uint64_t seed) {
-  const bool shares = takes_shortcuts(experiment, cell) && !cell.faults.empty() &&
-                      may_delay_faults(drill_of(experiment, cell));
-  return shares ? first_seed_in_group(seed) : seed;
+  if (!experiment.world().virtual_time) return seed;
+  return drill_of(experiment, cell).start_seed.value_or(seed);
 }
 
 std::string beginning_of(const Experiment& experiment, const Cell& cell) {

@@ -11,18 +11,13 @@
 
 namespace drydock::scenarios {
 
-// Seeds 1 to 4 have the beginning of seed 1, seeds 5 to 8 that of seed 5, and so on.
-inline constexpr std::uint64_t kSeedsPerBeginning = 4;
-constexpr std::uint64_t first_seed_in_group(std::uint64_t seed) {
-  return seed == 0 ? 0 : seed - (seed - 1) % kSeedsPerBeginning;
-}
-
 // Returns true if the simulator runs RocketMQ's jars or the user's programs.
 bool runs_real_code(const Experiment& experiment);
 // Returns true if it does, and the drill does not say "shortcuts": false.
 bool takes_shortcuts(const Experiment& experiment, const Cell& cell);
 
-// Returns the seed that decides the beginning of the run with `seed`.
+// Returns the seed that decides the beginning of the run with `seed`. It is that seed itself,
+// unless the drill has a "start_seed".
 std::uint64_t seed_of_beginning(const Experiment& experiment, const Cell& cell, std::uint64_t seed);
 
 // Returns a digest that is equal for two cells only if they differ in nothing but their

@@ -559,7 +559,8 @@ struct Drill {
   std::string clients = {};  // The default of each `client`.
   ApplicationSpec application = {};
   std::optional<ProxiesSpec> proxies = std::nullopt;
-  bool shortcuts = true;  // See takes_shortcuts in beginning.hpp.
+  bool shortcuts = true;                                   // See takes_shortcuts in beginning.hpp.
+  std::optional<std::uint64_t> start_seed = std::nullopt;  // See seed_of_beginning.
 
   // Returns the proxies that are processes of their own.
   std::span<const ProxiesSpec::Member> separate_proxies() const {

@@ -14,10 +14,11 @@ constexpr std::size_t kLineWidth = 120;
 
 // Keys of the scenario, of its phases, and of a fault.
 constexpr auto kKeyOrder = std::to_array<std::string_view>(
-    {"format",       "drill",     "title", "why",      "seeds",  "demands", "shortcuts", "topology",
-     "conf",         "behaviour", "load",  "programs", "phases", "faults",  "checks",    "allow",
-     "expectations", "prepare",   "warm",  "inject",   "hold",   "heal",    "settle",    "repair",
-     "judge",        "do",        "on",    "when",     "for"});
+    {"format",   "drill",     "title",    "why",    "seeds",     "start_seed",
+     "demands",  "shortcuts", "topology", "conf",   "behaviour", "load",
+     "programs", "phases",    "faults",   "checks", "allow",     "expectations",
+     "prepare",  "warm",      "inject",   "hold",   "heal",      "settle",
+     "repair",   "judge",     "do",       "on",     "when",      "for"});
 
 std::string dumped(const SortedJson& json) {
   return json.dump(-1, ' ', false, SortedJson::error_handler_t::replace);

@@ -11,11 +11,7 @@ namespace {
 constexpr std::uint64_t kSchedulesForFaults = 8;
 constexpr std::uint64_t kSchedules = 2;
 
-Trial without_any(Trial trial, const ShrinkMeans& means) {
-  trial.plan.faults.clear();
-  trial.seed = means.seed_without_faults.value_or(trial.seed);
-  return trial;
-}
+Trial without_any(const Trial& trial) { return without_faults(trial, 0, trial.plan.faults.size()); }
 
 class Shrinker {
  public:
@@ -25,7 +21,7 @@ class Shrinker {
         suspended_(means.survey(best.trial).value_or(faults::Suspensions())) {}
 
   void run() {
-    if (step_to(without_any(best_.trial, means_), 1)) return simplify();
+    if (step_to(without_any(best_.trial), 1)) return simplify();
     needs_faults_ = true;
     drop_idle_faults();
     exhaust(with_fewer_faults, 1);
@@ -49,7 +45,7 @@ class Shrinker {
   // With less load or time, a bound such as `send.acked >= 60` breaks without any fault.
   bool fails_by_itself(const Trial& trial) {
     ++best_.runs;
-    return means_.run(without_any(trial, means_)).signature == best_.outcome.signature;
+    return means_.run(without_any(trial)).signature == best_.outcome.signature;
   }
 
   void drop_idle_faults() {
@@ -75,7 +71,6 @@ class Shrinker {
   }
 
   bool step_to(Trial trial, std::uint64_t schedules) {
-    if (trial.plan.faults.empty()) trial = without_any(std::move(trial), means_);
     const std::optional<faults::Suspensions> suspended = means_.survey(trial);
     if (!suspended || faults::suspends_more(*suspended, suspended_)) return false;
     for (std::uint64_t schedule = 0; schedule < std::min(schedules, means_.schedules_max);
@@ -109,7 +104,7 @@ class Shrinker {
 }  // namespace
 
 Shrunk shrink(const Trial& trial, const ShrinkMeans& means) {
-  const Trial faultless = without_any(trial, means);
+  const Trial faultless = without_any(trial);
   means.expect({&faultless, 1});
   Shrunk best{.trial = trial, .outcome = means.run(trial), .runs = 2};
   const Outcome again = means.run(trial);

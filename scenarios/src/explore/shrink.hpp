@@ -27,9 +27,6 @@ struct ShrinkMeans {
   std::uint64_t schedules_max = UINT64_MAX;
   // It gets the trials that follow if the next step fails, so that `run` can make them in advance.
   std::function<void(std::span<const Trial>)> expect = [](std::span<const Trial>) {};
-  // If it is set, a trial without faults gets this seed. That keeps its beginning, which can be the
-  // cause of the failure.
-  std::optional<std::uint64_t> seed_without_faults = std::nullopt;
 };
 
 enum class ShrinkEnd : std::uint8_t {

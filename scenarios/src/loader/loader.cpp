@@ -45,6 +45,11 @@ SeedRange read_seeds(const JsonAt& seeds) {
   }
 }
 
+std::uint64_t read_start_seed(const JsonAt& seed) {
+  if (!seed.json().is_number_unsigned()) seed.refuse("must be a seed without quotes, such as 1");
+  return seed.json().get<std::uint64_t>();
+}
+
 void read_heading(const JsonAt& root, Drill& drill) {
   root.require("drill", drill.id, &JsonAt::name);
   root.require("title", drill.title, &JsonAt::text);
@@ -52,6 +57,7 @@ void read_heading(const JsonAt& root, Drill& drill) {
     why.each_item([&drill](const JsonAt& reason) { drill.why.push_back(reason.text()); });
   });
   root.read("seeds", drill.seeds, read_seeds);
+  root.read("start_seed", drill.start_seed, read_start_seed);
   root.read("demands", drill.demands, one_of(kDemandWords));
   root.read("shortcuts", drill.shortcuts, &JsonAt::boolean);
 }
@@ -104,7 +110,7 @@ Drill read_drill(const Source& source, const Json& json) {
                      "allow",        "store",
                      "clients",      "programs",
                      "checks",       "program_directory",
-                     "shortcuts"});
+                     "shortcuts",    "start_seed"});
     read_heading(root, drill);
     root.with("timing", read_timing, drill.timing);
     const bool has_programs = root.has("programs");

@@ -29,7 +29,7 @@ void describe_for_jars(Experiment& experiment) {
   reports::DrillFacts& facts = experiment.facts;
   facts.notes.add_all(
       NoteKind::assumption,
-      {"servers: their timers start with the run, and a seed moves them by less than two seconds",
+      {"servers: their timers start with the run, and a seed moves them by less than a second",
        "servers: a clean stop takes as long as RocketMQ waits; their logs are not on the simulated "
        "disk",
        "JVMs: they have 4 processors and the serial collector, and a collection stops no other "

@@ -14,7 +14,7 @@ from own_code import show
 
 PARTS = ("snapshot", "kill", "application", "shrink", "branches")
 WORLD = ["--world", "sim-rocketmq"]
-KILL_SEEDS = 8
+KILLS = 8
 BRANCHES = 200
 SAMPLE_PERIOD_S = 0.25
 ONE_BROKER = {
@@ -29,7 +29,6 @@ ONE_BROKER = {
         "hold": {"until": "writes-resume", "then": "1 s", "at_most": "120 s"},
         "heal": "1 s",
     },
-    "faults": {"plan": [{"do": "process.kill", "on": "broker", "when": "500 ms", "for": "1 s"}]},
     "expectations": ["acked_loss = 0"],
 }
 # Only the power loss is needed for the failure.
@@ -76,9 +75,11 @@ def measure_snapshot(driver: Path) -> None:
 
 
 def cost_of_kill(program: Path, folder: Path, _root: Path) -> float:
-    (folder / "drill.json").write_text(json.dumps(ONE_BROKER))
-    words: list[str | Path] = [program, "run", "drill.json", *WORLD, "--seed", f"1..{KILL_SEEDS}"]
-    return cpu_of(folder, words, 0)[0] / KILL_SEEDS
+    """Each run has one kill, at another time."""
+    kill = {"do": "process.kill", "on": "broker", "for": "1 s"}
+    faults = {f"f{i}": [kill | {"when": f"{100 * i} ms"}] for i in range(KILLS)}
+    (folder / "drill.json").write_text(json.dumps(ONE_BROKER | {"faults": faults}))
+    return cpu_of(folder, [program, "run", "drill.json", *WORLD, "--seed", "1"], 0)[0] / KILLS
 
 
 def cost_of_application(program: Path, folder: Path, root: Path) -> float:

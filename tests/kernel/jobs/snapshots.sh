@@ -17,7 +17,7 @@ run() {
 fingerprints() { grep -o '"fingerprint": *"[0-9a-f]*"' "$1/result.json"; }
 
 check 'the runs pass' run out
-expect 'five of them are branches' 0 '^5$' sh -c 'grep -l "branch of a snapshot" out/program-logs/* | wc -l'
+expect 'all six are branches' 0 '^6$' sh -c 'grep -l "branch of a snapshot" out/program-logs/* | wc -l'
 export DRYDOCK_SNAPSHOTS=off
 check 'the cold runs pass' run cold
 expect 'there are six fingerprints' 0 '^6$' echo "$(fingerprints out | sort -u | wc -l)"
