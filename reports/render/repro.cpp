@@ -14,10 +14,10 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr const char* kFormat = "drydock-repro-2";
-// The runs of these files used the jars, and took no shortcuts.
-constexpr const char* kJarFormat = "drydock-repro-3";
-// Runs of the jars or of programs get this format, because an older program would make another run.
-constexpr const char* kRealCodeFormat = "drydock-repro-4";
+// Only runs of the jars get this format, because an older program would make another run.
+constexpr const char* kJarFormat = "drydock-repro-4";
+// The runs of these files used the jars too, but took no shortcuts.
+constexpr const char* kEarlierJarFormat = "drydock-repro-3";
 
 Verdict verdict_named(const std::string& name) {
   for (const Verdict verdict : {Verdict::pass, Verdict::safety, Verdict::slo, Verdict::liveness,
@@ -50,9 +50,9 @@ std::string reason_of(const Json::exception& error) {
 }
 
 void check_format(const Json& format) {
-  if (format == kFormat || format == kJarFormat || format == kRealCodeFormat) return;
+  if (format == kFormat || format == kJarFormat || format == kEarlierJarFormat) return;
   if (format.is_string() && is_same_file_kind(format.get<std::string>(), kFormat))
-    throw std::runtime_error(unknown_format_text(format.get<std::string>(), kRealCodeFormat));
+    throw std::runtime_error(unknown_format_text(format.get<std::string>(), kJarFormat));
   throw std::runtime_error(std::string("is not a repro.json, because its format is not ") +
                            kFormat);
 }
@@ -81,8 +81,8 @@ std::string render_repro(const Repro& repro) {
   Json whole = {{"format", kFormat},      {"drydock", repro.version},
                 {"commit", repro.commit}, {"perturb", repro.perturb},
                 {"runs", runs},           {"scenario", Json::parse(repro.scenario)}};
-  if (repro.jars || whole["scenario"].contains("programs")) whole["format"] = kRealCodeFormat;
   if (const std::optional<JarFacts>& jars = repro.jars) {
+    whole["format"] = kJarFormat;
     whole["jars"] = {{"version", jars->version},
                      {"own_build", jars->own_build},
                      {"new_keys", jars->new_keys},
@@ -100,7 +100,7 @@ Repro parse_repro(const std::string& text) {
     repro.commit = json.value("commit", "");
     repro.perturb = json.at("perturb");
     const Json& format = json.at("format");
-    if (format == kJarFormat || (format == kRealCodeFormat && json.contains("jars"))) {
+    if (format != kFormat) {
       const Json& jars = json.at("jars");
       repro.jars = JarFacts{jars.at("version"), jars.at("own_build"), jars.at("new_keys"),
                             jars.at("written")};
@@ -108,9 +108,7 @@ Repro parse_repro(const std::string& text) {
     // A file without a timing profile was recorded before there were any.
     Json scenario = json.at("scenario");
     if (scenario.is_object()) scenario.emplace("timing", "legacy");
-    if (scenario.is_object() && format != kRealCodeFormat &&
-        (repro.jars || scenario.contains("programs")))
-      scenario.emplace("shortcuts", false);
+    if (scenario.is_object() && format == kEarlierJarFormat) scenario.emplace("shortcuts", false);
     repro.scenario = scenario.dump(2) + "\n";
     for (const Json& run : json.at("runs")) {
       repro.runs.push_back({run.at("cell"), run.at("seed"), run.at("fingerprint"),

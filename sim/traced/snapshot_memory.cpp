@@ -79,13 +79,14 @@ std::vector<MemoryArea> special_areas(const std::string& file) {
 
 // It leaves a hole for each piece of zeros, and returns the number of bytes that it could read.
 Word copy_range(int from, Word from_offset, int to, Word to_offset, Word bytes) {
-  std::vector<char> piece(kCopiedPieceBytes);
+  std::vector<char> piece(std::min(kCopiedPieceBytes, bytes));
   Word done = 0;
   while (done < bytes) {
     const ssize_t count =
         pread(from, piece.data(), std::min(kCopiedPieceBytes, bytes - done), from_offset + done);
     if (count <= 0) break;
-    if (std::ranges::any_of(std::span(piece).first(count), [](char each) { return each != 0; }))
+    // A broker's timer wheel has 37 MB of zeros, so this comparison must be quick.
+    if (piece.front() != 0 || std::memcmp(piece.data(), piece.data() + 1, count - 1) != 0)
       check_real(pwrite(to, piece.data(), count, to_offset + done) == count, "pwrite");
     done += count;
   }

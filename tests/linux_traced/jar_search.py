@@ -12,7 +12,8 @@ from mocked import KUBERNETES, mock
 from shard_checks import DRYDOCK, local_shards, recorded
 
 OLD = ["--rocketmq", "4.9.4"]
-SEARCH = ["explore", *WORLD, *OLD, "--mode", "single", "--kinds", "ordinary"]
+# The plan of this seed crashes the broker while it creates a file.
+SEARCH = ["explore", *WORLD, *OLD, "--mode", "single", "--kinds", "ordinary", "--first-seed", 18]
 # 4.9.4 does not start with an empty last file (apache/rocketmq#6904), and 5.3.3 does.
 FINDING = "drydock-found/known-empty-last-file"
 STORED = CASES / "formats/0.4.0/finding.json"
@@ -49,7 +50,7 @@ def finding(session):
     text = (session.folder / FINDING / "finding.txt").read_text()
     session.check("with the call and the log", "before file.resize of" in text and "WARN /store/" in text)
     session.expect("it replays", ["replay", f"{FINDING}/repro.json", "--out", "logs"], 1, EQUAL)
-    session.check("with its log", "length not matched" in (session.folder / "logs/seed-1.log").read_text())
+    session.check("with its log", "length not matched" in (session.folder / "logs/seed-18.log").read_text())
 
 
 def patched(session):

@@ -100,8 +100,23 @@ def decided_run(session):
         session.expect("the broker stays down", ["run", file, *WORLD, "--seed", 1, "--out", "out"], 1)
         (ends[shortcuts],) = runs_in(outputs(session.folder / "out")[0])
     early, late = ends[True], ends[False]
-    session.check("the failure is the same", early["signature"] == late["signature"], json.dumps(early["note"]))
+    session.check("the failure is the same", early["signature"] == late["signature"], early["note"])
     session.check("the run does not wait for it", early["virtual_ns"] < late["virtual_ns"] - 150e9)
+
+    # Each of these faults makes a start fail, and its end resets the host.
+    read_only = {"do": "fs.read-only", "on": "a", "when": "1500 ms"}
+    kill = {"do": "process.kill", "on": "a", "when": "1 s", "for": "2 s"}
+    faults = {
+        "until-heal": [kill, read_only],
+        "just-before": [kill, read_only | {"for": "8499 ms"}],
+        "twice": [kill, read_only, kill | {"when": "5 s"}],
+    }
+    phases |= {"inject": "6 s", "hold": "4 s"}
+    file = drill(session, faults=faults, phases=phases, rocketmq="4.9.4", demands="safety-and-progress")
+    session.run("run", file, *WORLD, "--seed", 1, "--out", "out", "--set", "flushDiskType=SYNC_FLUSH")
+    for run in runs_in(outputs(session.folder / "out")[0]):
+        resumes = run["metrics"]["failed_starts"] > 0 and run["metrics"]["rto.fault"] is not None
+        session.check("a run waits for a broker that starts later", resumes, run["note"])
 
 
 if __name__ == "__main__":

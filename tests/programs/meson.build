@@ -27,7 +27,8 @@ program_tests = {
     'branches_of_model'],
 }
 costly_program_tests = {'java_clients': 'full', 'correct_service': 'full', 'usual_mistakes': 'long',
-  'branches_of_model': 'full', 'cold_starts': 'full', 'no_leftovers': 'full'}
+  'branches_of_model': 'full', 'cold_starts': 'full', 'no_leftovers': 'full',
+  'cold_replays': 'full'}
 foreach file, parts : program_tests
   foreach part : parts
     test('programs-' + part, python3, args: [files(file), part],

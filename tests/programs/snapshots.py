@@ -136,6 +136,14 @@ def cold_replays(session):
     session.expect("it shrinks", ["shrink", "out/repro.json", ALLOW, "--out", "small"], 0, "shrunk from")
     session.expect("to a file that replays", ["replay", "small/repro.json", ALLOW], 1, "bit for bit")
 
+    search = ["explore", "snapshot.json", ALLOW, "--runs", 1, "--shrink-for", "0s"]
+    for words, start in ((["--first-seed", 7], 5), (["--set", "/start_seed=3"], 3)):
+        prepare(session, checks=drill["checks"], start_seed=None)
+        session.expect("a search fails", [*search, *words, "--out", start], 1)
+        (found,) = (session.folder / str(start)).glob("*/repro.json")
+        recorded = json.loads(found.read_text())["scenario"]["start_seed"]
+        session.check(f"its repro has the start of seed {start}", recorded == start, str(recorded))
+
     drill["programs"]["subject"]["run"].append("random")
     (session.folder / "snapshot.json").write_text(json.dumps(drill))
     for budget in ("0s", "5s"):

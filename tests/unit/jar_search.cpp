@@ -4,6 +4,7 @@
 #include <set>
 
 #include "faults/plan/file_points.hpp"
+#include "scenarios/src/drill/beginning.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 #include "tools/batch/exploration_report.hpp"
 #include "tools/search/findings.hpp"
@@ -117,7 +118,7 @@ TEST(JarPlansTest, SeedsCoverTheModesKindsAndCalls) {
   const JarPlans plans(
       options, real_modes(native_modes(kNewestRelease), kNewestRelease, *options.world, {}));
   std::set<std::string> seen;
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 60 * kSeedsPerGroup; seed += kSeedsPerGroup) {
     const scenarios::DrawnTrial drawn = plans.draw(seed);
     EXPECT_FALSE(drawn.suspended.contains(faults::Guarantee::durability)) << seed;
     const scenarios::Experiment experiment = load_trial(drawn.trial);
@@ -135,6 +136,23 @@ TEST(JarPlansTest, SeedsCoverTheModesKindsAndCalls) {
                            "file.sync", "file.rename", "file.resize"})
     EXPECT_TRUE(seen.contains(name)) << name;
   EXPECT_EQ(plans.draw(7).trial.drill().at(""), plans.draw(7).trial.drill().at(""));
+}
+
+TEST(JarPlansTest, MostSeedsOfAGroupHaveOneBeginningAndTheirOwnPlans) {
+  const ExploreOptions options{.world = &reports::kJarWorld};
+  const JarPlans plans(
+      options, real_modes(native_modes(kNewestRelease), kNewestRelease, *options.world, {}));
+  constexpr std::uint64_t kGroups = 10;
+  std::set<std::string> beginnings;
+  std::set<std::string> texts;
+  for (std::uint64_t seed = 1; seed <= kGroups * kSeedsPerGroup; ++seed) {
+    const scenarios::Trial trial = plans.draw(seed).trial;
+    const scenarios::Experiment experiment = load_trial(trial);
+    beginnings.insert(beginning_of(experiment, experiment.cells.front()));
+    texts.insert(scenarios::text_of(trial.plan));
+  }
+  EXPECT_EQ(texts.size(), kGroups * kSeedsPerGroup);
+  EXPECT_LT(beginnings.size(), 2 * kGroups);
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ class JarSearch final : public TracedSearch {
 
   std::string summary(const ExplorationReport& report,
                       const Coverage& /*coverage*/) const override {
-    return report.summary() + time_line(report);
+    return report.summary() + cost_lines(report);
   }
 
   std::optional<reports::Judgement> judgement(const ExplorationReport& report) const override {

@@ -63,7 +63,7 @@ class ProgramSearch final : public TracedSearch {
 
   std::string summary(const ExplorationReport& report,
                       const Coverage& /*coverage*/) const override {
-    std::string text = report.summary("checked key") + time_line(report);
+    std::string text = report.summary("checked key") + cost_lines(report);
     for (const auto& [check, runs] : tested_)
       text += fmt::format("tested        '{}' in {}\n", printable(check),
                           reports::counted(runs, "run"));

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <nlohmann/json.hpp>
+#include <set>
+
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "tools/batch/runs.hpp"
@@ -25,12 +28,42 @@ Outcome run_cold(const JarTrials& trials, const PoolOptions& pool, const Trial& 
   return pool_for_jars(pool).run(1, work).front();
 }
 
+// A change of the cluster, the load or the phase `warm` needs a beginning of its own, which costs
+// more than several other steps. So one that has made the failure disappear is not tried again.
+class CostlyChanges {
+ public:
+  explicit CostlyChanges(Trial first) : best_(std::move(first)) {}
+
+  void step_to(const Trial& trial) { best_ = trial; }
+  void reject(const Trial& trial) {
+    if (trial.plan == best_.plan && !change_to(trial).empty()) rejected_.insert(change_to(trial));
+  }
+  bool is_rejected(const Trial& trial) const { return rejected_.contains(change_to(trial)); }
+
+ private:
+  std::string change_to(const Trial& trial) const {
+    const auto beginning_in = [](scenarios::ScenarioText scenario) {
+      scenario.erase("/phases/inject");
+      scenario.erase("/phases/hold");
+      return nlohmann::json::parse(scenario.at(""));
+    };
+    const auto patch =
+        nlohmann::json::diff(beginning_in(best_.scenario), beginning_in(trial.scenario));
+    return patch.empty() ? "" : patch.dump();
+  }
+
+  Trial best_;
+  std::set<std::string> rejected_;
+};
+
 // Runs a trial together with those that will probably follow it.
 class LookAheadRuns {
  public:
-  LookAheadRuns(const JarTrials& trials, const PoolOptions& pool) : trials_(trials), pool_(pool) {}
+  LookAheadRuns(const JarTrials& trials, const PoolOptions& pool, const CostlyChanges& changes)
+      : trials_(trials), pool_(pool), changes_(changes) {}
 
   std::optional<scenarios::Experiment> loaded(const Trial& trial) const {
+    if (changes_.is_rejected(trial)) return std::nullopt;
     try {
       return trials_.load(trial);
     } catch (const scenarios::InputError&) {
@@ -85,6 +118,7 @@ class LookAheadRuns {
 
   const JarTrials& trials_;
   const PoolOptions& pool_;
+  const CostlyChanges& changes_;
   std::vector<Trial> expected_;
   std::map<std::string, Outcome> made_;
   std::int64_t count_ = 0;
@@ -103,7 +137,8 @@ scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& poo
              scenarios::text_of(cpu));
   const Duration end = cpu_used() + cpu;
   const std::string& signature = trials.recorded().signature;
-  LookAheadRuns runs(trials, pool);
+  CostlyChanges changes(trials.first());
+  LookAheadRuns runs(trials, pool, changes);
   const auto save = [&](const Trial& trial, const Outcome& outcome) {
     save_failure(directory, trial, outcome);
   };
@@ -111,6 +146,7 @@ scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& poo
   means.schedules_max = 1;
   means.run = [&](const Trial& trial) {
     Outcome outcome = runs.run(trial);
+    if (outcome.signature != signature) changes.reject(trial);
     if (!outcome.jars) outcome.jars = trials.recorded().jars;  // Its worker has crashed.
     if (outcome.failed() && outcome.signature != signature) {
       outcome.verdict = reports::Verdict::inconclusive;
@@ -125,6 +161,7 @@ scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& poo
   };
   means.may_go_on = [end] { return cpu_used() < end; };
   means.stepped = [&](const Trial& trial, const Outcome& outcome) {
+    changes.step_to(trial);
     save(trial, outcome);
     fmt::print(stderr, "drydock: after {} runs, saved a simpler drill ({}, {})\n", runs.count(),
                reports::counted(std::ssize(trial.plan.faults), "fault"),

@@ -26,7 +26,8 @@ TracedSearch::TracedSearch(const ExploreOptions& options)
 
 scenarios::DrawnTrial TracedSearch::draw_in_group(std::uint64_t seed) const {
   scenarios::DrawnTrial drawn = draw(seed);
-  drawn.trial.scenario.set_json("/start_seed", std::to_string(first_seed_in_group(seed)));
+  if (drawn.trial.scenario.at("/start_seed").empty())
+    drawn.trial.scenario.set_json("/start_seed", std::to_string(first_seed_in_group(seed)));
   return drawn;
 }
 
@@ -108,8 +109,12 @@ std::string TracedSearch::how_to_see(const std::string& folder) const {
   return text;
 }
 
-std::string TracedSearch::time_line(const ExplorationReport& report) {
-  return fmt::format("time          {} virtual, in {} of CPU time\n",
+std::string TracedSearch::cost_lines(const ExplorationReport& report) const {
+  const std::string given = draw(1).trial.scenario.at("/start_seed");
+  return fmt::format("starts        {}\ntime          {} virtual, in {} of CPU time\n",
+                     given.empty()
+                         ? "one for every four seeds, which share all that precedes the faults"
+                         : "all runs have the start of seed " + given,
                      reports::duration_text(report.virtual_time().count_ns()),
                      reports::duration_text(report.cpu_time().count_ns()));
 }

@@ -25,7 +25,8 @@ class TracedSearch : public SearchWorld {
                                  const scenarios::FurtherRuns& began) const = 0;
   // It is called with the outcome of each finished run.
   virtual void note(std::uint64_t /*seed*/, const scenarios::Outcome& /*outcome*/) {}
-  static std::string time_line(const ExplorationReport& report);
+  // Returns the lines of the summary about the starts and the time.
+  std::string cost_lines(const ExplorationReport& report) const;
 
   ExploreOptions options_;
   std::string replay_flags_;  // They follow the file in the command that repeats a failure.

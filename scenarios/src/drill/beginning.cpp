@@ -69,7 +69,7 @@ bool runs_real_code(const Experiment& experiment) {
 }
 
 bool takes_shortcuts(const Experiment& experiment, const Cell& cell) {
-  return runs_real_code(experiment) && drill_of(experiment, cell).shortcuts;
+  return experiment.world().traced && drill_of(experiment, cell).shortcuts;
 }
 
 std::uint64_t seed_of_beginning(const Experiment& experiment, const Cell& cell,

@@ -13,7 +13,7 @@ namespace drydock::scenarios {
 
 // Returns true if the simulator runs RocketMQ's jars or the user's programs.
 bool runs_real_code(const Experiment& experiment);
-// Returns true if it does, and the drill does not say "shortcuts": false.
+// Returns true if it runs the jars, and the drill does not say "shortcuts": false.
 bool takes_shortcuts(const Experiment& experiment, const Cell& cell);
 
 // Returns the seed that decides the beginning of the run with `seed`. It is that seed itself,

@@ -9,6 +9,12 @@
 #include "scenarios/src/run/read_back.hpp"
 
 namespace drydock::scenarios {
+namespace {
+
+// The end of a fault can start a broker through further events, such as the reset of its host.
+constexpr Duration kDecidedTime = Duration::s(15);
+
+}  // namespace
 
 HealWatch::HealWatch(const Cluster& cluster, const PhaseTimes& times)
     : cluster_(cluster),
@@ -16,7 +22,13 @@ HealWatch::HealWatch(const Cluster& cluster, const PhaseTimes& times)
       healing_(
           cluster.recorder.history(),
           reports::measure_baseline(cluster.recorder.history(), times.warm_ns, times.inject_ns),
-          times.inject_ns) {}
+          times.inject_ns) {
+  if (std::ranges::count(cluster.faults.statuses(), faults::FaultStatus::State::active,
+                         &faults::FaultStatus::state) == 0)
+    return;
+  for (const Node* const broker : cluster.nodes.brokers())
+    starts_under_faults_.push_back(broker->incarnations);
+}
 
 void HealWatch::follow(std::int64_t end_ns) {
   healing_.follow();
@@ -42,23 +54,38 @@ bool HealWatch::follows(const Node& slave) const {
   return cluster_.vitals.reported_by(slave) > offset_to_copy(slave.group).value_or(-1);
 }
 
-bool HealWatch::is_decided() const {
+bool HealWatch::is_decided() {
+  const std::int64_t now_ns = cluster_.world.timeline().now_ns();
+  decided_since_ns_ =
+      seems_decided() ? std::optional(decided_since_ns_.value_or(now_ns)) : std::nullopt;
+  ends_early_ = now_ns - decided_since_ns_.value_or(now_ns) >= kDecidedTime.count_ns();
+  return ends_early_;
+}
+
+// The user's programs have their own recovery, of which this class knows nothing.
+bool HealWatch::seems_decided() const {
   const Drill& drill = cluster_.drill;
-  const std::span brokers = cluster_.nodes.brokers();
-  const auto cannot_start = [this](const Node* broker) { return cluster_.cannot_start(*broker); };
-  // Such a broker is started once more when its host has booted, or a fault has ended.
-  const auto may_start = [](const Node* broker) {
-    return !broker->host.destroyed() && (broker->linked() || !broker->host.powered());
-  };
-  if (drill.phases.heal.until != PhaseEnd::writes_resume ||
-      std::ranges::none_of(brokers, cannot_start) || std::ranges::any_of(brokers, may_start) ||
-      !takes_shortcuts(cluster_.experiment, cluster_.cell) || cluster_.upgrades.in_progress() ||
+  if (!takes_shortcuts(cluster_.experiment, cluster_.cell) || drill.has_programs() ||
+      drill.phases.heal.until != PhaseEnd::writes_resume)
+    return false;
+  bool has_lost_broker = false;
+  bool may_write = false;
+  for (const Node* const broker : cluster_.nodes.brokers()) {
+    if (broker->host.destroyed()) continue;
+    if (broker->linked() || !broker->host.powered()) return false;  // It is going to start.
+    may_write = may_write ||
+                (cluster_.serving(*broker) && (broker->is_master() || drill.ha->elects_masters()));
+    if (!cluster_.cannot_start(*broker)) continue;
+    // A start that has failed during a fault says nothing about the time after it.
+    if (!starts_under_faults_.empty() &&
+        starts_under_faults_[broker->index] == broker->incarnations)
+      return false;
+    has_lost_broker = true;
+  }
+  if (!has_lost_broker || cluster_.upgrades.in_progress() ||
       !cluster_.startable_brokers_serving() || healed())
     return false;
-  const bool may_write = std::ranges::any_of(brokers, [&](const Node* broker) {
-    return cluster_.serving(*broker) && (broker->is_master() || drill.ha->elects_masters());
-  });
-  return !may_write || (!drill.has_programs() && healed_with(&Cluster::startable_brokers_serving));
+  return !may_write || healed_with(&Cluster::startable_brokers_serving);
 }
 
 bool HealWatch::healed_with(bool (Cluster::*are_serving)() const) const {
@@ -81,6 +108,13 @@ reports::ClusterLook HealWatch::part_of(reports::ClusterLook look, std::int32_t 
 }
 
 std::optional<reports::Stall> HealWatch::stall() const {
+  std::optional<reports::Stall> stall = diagnose();
+  if (stall && ends_early_)
+    stall->detail += R"(; the run did not wait any longer, as it would with "shortcuts": false)";
+  return stall;
+}
+
+std::optional<reports::Stall> HealWatch::diagnose() const {
   const Drill& drill = cluster_.drill;
   if (drill.phases.heal.until != PhaseEnd::writes_resume) return std::nullopt;
   if (drill.brokers.empty() || !drill.has_own_load() || healed()) return std::nullopt;

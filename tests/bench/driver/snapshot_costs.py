@@ -88,7 +88,7 @@ def cost_of_application(program: Path, folder: Path, root: Path) -> float:
     job = [program, "run", "--conf", "broker.conf", "--conf", "programs.json", "--allow-programs"]
     # This fills the cache of class archives.
     subprocess.run([*job, "--faults", "no-faults"], cwd=folder, capture_output=True, check=False)
-    return cpu_of(folder, [*job, "--faults", "all"], 1)[0]
+    return cpu_of(folder, [*job, "--faults", "all"], 0)[0]
 
 
 def cost_of_shrink(program: Path, folder: Path, _root: Path) -> float:
