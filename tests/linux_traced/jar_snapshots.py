@@ -44,7 +44,8 @@ def cluster(session, slaves, conf=NO_WHEEL, **mode):
 
 def two_branches(session):
     hang = FAULTS["hang"][0] | {"for": "1 s"}
-    file = drill(session, hang, conf={"a": NO_WHEEL}, load={"producers": {"p": {"rate": "5/s"}}}, start_seed=1)
+    load = {"producers": {"p": {"rate": "5/s"}}}
+    file = drill(session, hang, conf={"a": NO_WHEEL}, load=load, start_seed=1)
     all_branch(session, "one broker", [file, *WORLD, "--seed", "1..2"], 2)
 
 
@@ -92,7 +93,12 @@ def released_repro(session):
 def decided_run(session):
     """4.9.4 does not start with an empty last file (apache/rocketmq#6904)."""
     kill = {"do": "process.kill", "on": "a", "when": {"crash_point": "file.resize:commitlog"}, "for": "1 s"}
-    phases = {"warm": "1 s", "inject": "5 s", "hold": "20 s", "heal": {"until": "writes-resume", "at_most": "200 s"}}
+    phases = {
+        "warm": "1 s",
+        "inject": "5 s",
+        "hold": "20 s",
+        "heal": {"until": "writes-resume", "at_most": "200 s"},
+    }
     ends = {}
     for shortcuts in (True, False):
         conf = {"a": {"mappedFileSizeCommitLog": 65536}}
@@ -103,15 +109,25 @@ def decided_run(session):
     session.check("the failure is the same", early["signature"] == late["signature"], early["note"])
     session.check("the run does not wait for it", early["virtual_ns"] < late["virtual_ns"] - 150e9)
 
+    for keys in (
+        {"expectations": ["failed_starts > 0"]},
+        {"demands": "safety"},
+        {"expectations": ["rto = never"]},
+    ):
+        file = drill(session, kill, conf=conf, phases=phases, rocketmq="4.9.4", **keys)
+        session.run("run", file, *WORLD, "--seed", 1, "--out", "out")
+        (whole,) = runs_in(outputs(session.folder / "out")[0])
+        session.check(f"a run with {keys} could pass, so it waits", whole["virtual_ns"] > 200e9)
+
     # Each of these faults makes a start fail, and its end resets the host.
     read_only = {"do": "fs.read-only", "on": "a", "when": "1500 ms"}
     kill = {"do": "process.kill", "on": "a", "when": "1 s", "for": "2 s"}
     faults = {
         "until-heal": [kill, read_only],
         "just-before": [kill, read_only | {"for": "8499 ms"}],
-        "twice": [kill, read_only, kill | {"when": "5 s"}],
+        "twice": [kill, read_only, kill | {"when": "9 s", "for": "60 s"}],
     }
-    phases |= {"inject": "6 s", "hold": "4 s"}
+    phases |= {"inject": "9500 ms", "hold": "500 ms"}
     file = drill(session, faults=faults, phases=phases, rocketmq="4.9.4", demands="safety-and-progress")
     session.run("run", file, *WORLD, "--seed", 1, "--out", "out", "--set", "flushDiskType=SYNC_FLUSH")
     for run in runs_in(outputs(session.folder / "out")[0]):
@@ -120,4 +136,6 @@ def decided_run(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(two_branches, native_branches, moved_branches, application_branches, released_repro, decided_run))
+    sys.exit(
+        main(two_branches, native_branches, moved_branches, application_branches, released_repro, decided_run)
+    )

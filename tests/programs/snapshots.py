@@ -118,7 +118,9 @@ def own_seeds(session):
     prepare(session, start_seed=None, seeds="3..4")
     _, runs, branches = compare_with_cold(session, "two seeds", RUN)
     session.check("their cells are branches", branches == 6, str(branches))
-    delays = {round(run["faults"][0]["began_ns"] - warm_start(session, run), -5) for run in runs if run["faults"]}
+    delays = {
+        round(run["faults"][0]["began_ns"] - warm_start(session, run), -5) for run in runs if run["faults"]
+    }
     session.check("each fault comes 1,250 ms after the clients", delays == {1.25e9}, str(delays))
     prepare(session, start_seed="1")
     session.expect("a seed in quotes is refused", RUN, 2, "/start_seed")

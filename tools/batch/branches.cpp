@@ -22,7 +22,6 @@ struct KeptSnapshot {
   SnapshotHolder holder;
   std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
   std::chrono::steady_clock::time_point used = started;
-  std::int64_t uses = 0;
   std::int64_t users = 0;   // The runs that use it now.
   bool is_ready = false;    // Its beginning is over.
   bool is_awaited = false;  // A run of the current batch will need it.
@@ -30,8 +29,8 @@ struct KeptSnapshot {
 
 namespace {
 
-// `shrink` returns to its best trial after trying another cluster.
-constexpr std::int64_t kSpareSnapshotsMax = 2;
+// `shrink` tries up to three steps at once, and continues from one of them.
+constexpr std::int64_t kSpareSnapshotsMax = 3;
 
 // The digest of a beginning, its seed, and whether its log is kept.
 using BeginningKey = std::tuple<std::string, std::uint64_t, bool>;
@@ -75,7 +74,7 @@ std::vector<std::uint64_t> groups_of(const std::vector<WantedRun>& runs) {
   return groups;
 }
 
-// A beginning that nobody waits for may hang. Of the others, one that was used again stays longest.
+// A beginning that nobody waits for may hang. Of the others, the latest ones stay.
 void drop_spare_snapshots() {
   auto& kept = snapshots().kept;
   std::erase_if(kept, [](const auto& entry) {
@@ -84,7 +83,7 @@ void drop_spare_snapshots() {
   });
   const auto rank = [](const auto& entry) {
     const KeptSnapshot& each = *entry.second;
-    return std::tuple(each.users > 0 || each.is_awaited, each.uses > 1, each.used);
+    return std::tuple(each.users > 0 || each.is_awaited, each.used);
   };
   const auto is_spare = [&rank](const auto& entry) { return !std::get<0>(rank(entry)); };
   while (std::ranges::count_if(kept, is_spare) > kSpareSnapshotsMax)
@@ -154,7 +153,6 @@ void Branches::start(std::uint64_t number) {
   if (is_awaited && !running.snapshot->is_awaited) --untouched_groups_;
   running.snapshot->is_awaited = is_awaited;
   running.snapshot->used = running.since;
-  ++running.snapshot->uses;
   ++running.snapshot->users;
 }
 

@@ -26,8 +26,8 @@ json scenario_without_continuation(const Drill& drill) {
 json early_phases(const Drill& drill) {
   const Phases& phases = drill.phases;
   const PhaseSpec& warm = phases.warm;
-  // The forecast of a fenced takeover is made at the start, and depends on the time of the fault.
-  const bool forecasts = !drill.brokers.empty() && drill.brokers.front().fencing.has_value();
+  // The takeover of a shared disk is forecast at the start, from the time of the fault.
+  const bool forecasts = !drill.shared_disks.empty();
   return {phases.prepare.has_value(),
           phases.prepare.value_or(Duration()).count_ns(),
           warm.at_most.count_ns(),

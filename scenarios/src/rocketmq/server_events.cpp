@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "engine/config/release_keys.hpp"
 #include "engine/raft/raft_types.hpp"
 #include "engine/types/present.hpp"
 #include "scenarios/src/drill/beginning.hpp"
@@ -78,13 +77,6 @@ ServerConf ServerEvents::start(const HostPlace& host) {
     port_ = std::get<NameServerConfiguration>(spec_.program).listen_port;
   }
   return {server_conf_of(drill, spec_, host), ""};
-}
-
-bool ServerEvents::has_timer_wheel() const {
-  constexpr const char* kKey = "timerWheelEnable";
-  if (!is_broker() || !has_key(settings_.release, kKey)) return false;
-  const auto given = settings_.given.find(kKey);
-  return given == settings_.given.end() || given->second != "false";
 }
 
 std::string ServerEvents::take_configuration(const RemotingCommand& answer) const {

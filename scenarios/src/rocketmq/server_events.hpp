@@ -87,8 +87,6 @@ class ServerEvents {
   const BrokerConfiguration& broker() const { return present(broker_); }
   // Returns the end of the last reported record, or 0 during the recovery.
   std::int64_t end_of_log() const;
-  // Returns true if the server is a broker that runs the timer wheel.
-  bool has_timer_wheel() const;
   std::uint16_t port() const { return port_; }
   bool serving() const { return serving_; }
   bool crashed() const { return crashed_; }

@@ -117,6 +117,7 @@ bool DrillRun::advance_within(std::int64_t limit_ns) {
   if (phase_ == Phase::heal) healing_->follow(phase_end_ns_);
   if (phase_ == Phase::heal && !ending_early_ && healing_->is_decided()) {
     enter(next(phase_));
+    ENSURE(stall_.has_value());  // It makes the run fail.
     return true;
   }
   if (!ends_early() && world_.step(std::min(phase_end_ns_, limit_ns))) return true;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/expect/expect.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/rto/rto.hpp"
 #include "scenarios/src/drill/beginning.hpp"
@@ -14,6 +15,31 @@ namespace {
 // The end of a fault can start a broker through further events, such as the reset of its host.
 constexpr Duration kDecidedTime = Duration::s(15);
 
+// Returns true if a cluster that does not heal fails the run, whatever else happens; see
+// find_stalls in run_verdict.cpp. Otherwise a later event can decide the verdict.
+bool stall_fails_run(const Drill& drill, const Cell& cell) {
+  const auto may_excuse_stall = [](const reports::Expectation& each) {
+    using enum reports::Metric;
+    return each.metric == failed_starts
+               ? !holds_for(each, 0) || each.allowance
+               : (each.metric == rto || each.metric == rto_fault) && holds_for(each, std::nullopt);
+  };
+  const auto may_end = [](const ProducerSpec& each) { return each.messages.has_value(); };
+  return drill.phases.heal.until == PhaseEnd::writes_resume && !drill.phases.repair &&
+         drill.demands != reports::Demands::safety && !drill.has_programs() &&
+         !drill.producers.empty() && std::ranges::none_of(drill.producers, may_end) &&
+         std::ranges::none_of(cell.expectations, may_excuse_stall);
+}
+
+bool has_fault_to_revert(const Cluster& cluster) {
+  for (std::size_t i = 0; const faults::FaultStatus& status : cluster.faults.statuses()) {
+    if (is_taken_back(cluster.cell.faults.at(i++).kind) &&
+        status.state == faults::FaultStatus::State::active)
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 HealWatch::HealWatch(const Cluster& cluster, const PhaseTimes& times)
@@ -23,9 +49,7 @@ HealWatch::HealWatch(const Cluster& cluster, const PhaseTimes& times)
           cluster.recorder.history(),
           reports::measure_baseline(cluster.recorder.history(), times.warm_ns, times.inject_ns),
           times.inject_ns) {
-  if (std::ranges::count(cluster.faults.statuses(), faults::FaultStatus::State::active,
-                         &faults::FaultStatus::state) == 0)
-    return;
+  if (!has_fault_to_revert(cluster)) return;
   for (const Node* const broker : cluster.nodes.brokers())
     starts_under_faults_.push_back(broker->incarnations);
 }
@@ -62,11 +86,10 @@ bool HealWatch::is_decided() {
   return ends_early_;
 }
 
-// The user's programs have their own recovery, of which this class knows nothing.
 bool HealWatch::seems_decided() const {
   const Drill& drill = cluster_.drill;
-  if (!takes_shortcuts(cluster_.experiment, cluster_.cell) || drill.has_programs() ||
-      drill.phases.heal.until != PhaseEnd::writes_resume)
+  if (!takes_shortcuts(cluster_.experiment, cluster_.cell) ||
+      !stall_fails_run(drill, cluster_.cell))
     return false;
   bool has_lost_broker = false;
   bool may_write = false;

@@ -4,9 +4,11 @@
 #include <csignal>
 #include <filesystem>
 
+#include "engine/config/release_keys.hpp"
 #include "engine/wire/request_connection.hpp"
 #include "scenarios/src/audit/queue_files.hpp"
 #include "scenarios/src/drill/beginning.hpp"
+#include "scenarios/src/drill/other_releases.hpp"
 #include "scenarios/src/rocketmq/server_launch.hpp"
 #include "scenarios/src/world_sim/pool_of_broker.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
@@ -52,7 +54,7 @@ class TracedServer final : RocketMqNode, ServerWatcher {
                                            .checks_access = run_.group.checks_access});
     note("the JVM starts with RocketMQ " + install_.version);
     if (events_.is_broker()) begin_broker();
-    sim::traced::Options command = jvm(events_.has_timer_wheel());
+    sim::traced::Options command = jvm(has_timer_wheel(conf));
     if (events_.is_broker() && !is_mounted("/tmp"))
       command.arguments.push_back("-Djava.io.tmpdir=" + mount_point_of_store());
     add_server(install_, spec_, conf, command);
@@ -63,6 +65,13 @@ class TracedServer final : RocketMqNode, ServerWatcher {
   }
 
  private:
+  bool has_timer_wheel(const ServerConf& conf) const {
+    if (!events_.is_broker()) return false;
+    const Drill& drill = drill_of(run_.group.experiment, run_.group.cell);
+    return has_key(release_after(drill, spec_.upgrade), "timerWheelEnable") &&
+           !("\n" + conf.own).contains("\ntimerWheelEnable=false\n");
+  }
+
   // The page cache competes with the heap of the user's broker, which is larger than the real one.
   void begin_broker() {
     const JvmSpec& jvm = *spec_.jvm;
