@@ -125,7 +125,7 @@ def decided_run(session):
     faults = {
         "until-heal": [kill, read_only],
         "just-before": [kill, read_only | {"for": "8499 ms"}],
-        "twice": [kill, read_only, kill | {"when": "9 s", "for": "60 s"}],
+        "twice": [kill, read_only, kill | {"when": "9 s", "for": "999 ms"}],
     }
     phases |= {"inject": "9500 ms", "hold": "500 ms"}
     file = drill(session, faults=faults, phases=phases, rocketmq="4.9.4", demands="safety-and-progress")

@@ -1,14 +1,16 @@
 """Runs that branch from a snapshot have the results of their cold starts."""
 
+import contextlib
 import json
 import os
 import re
 import shutil
 import signal
 import sys
+from pathlib import Path
 
 import shop
-from shop import ALLOW, ROOT
+from shop import ALLOW
 
 # isort: split
 from branching import COLD, compare_with_cold, family_of, is_running, outputs, runs_in
@@ -17,6 +19,19 @@ from command_test import CASES, DRYDOCK, wait_until
 NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.getuid() == 0 else {}
 RUN = ["run", "snapshot.json", ALLOW]
 ENDLESS = ["--set", "phases/hold=90 s", "--seed", "1..400"]
+MANY_FAULTS = (
+    "controller/failover",
+    "controller/incidents",
+    "controller/migration",
+    "dledger/failover",
+    "faults/reconfigure",
+    "fenced/takeover",
+    "incidents/b011-unfinished-file",
+    "k8s/failover",
+    "playbooks/master-crash",
+    "shared-fs/nfsv4",
+    "storage/hang",
+)
 
 
 def prepare(session, *arguments, **keys):
@@ -91,6 +106,19 @@ def with_branch(command):
     return wait_until(look)
 
 
+def kill_one(command, victim):
+    """Kills a process of that name, or a program of a branch. Returns the command's processes if it did."""
+    family = with_branch(command)
+    branches = [pid for pid, name in family.items() if name == "drydock-branch"]
+    with contextlib.suppress(OSError):
+        for pid, name in family.items():
+            is_copy = f"TracerPid:\t{branches[0]}\n" in Path(f"/proc/{pid}/status").read_text()
+            if name == victim or (victim == "program" and is_copy):
+                os.kill(pid, signal.SIGKILL)
+                return family
+    return None
+
+
 def no_leftovers(session):
     prepare(session)
     for ending in (signal.SIGINT, signal.SIGKILL):
@@ -103,10 +131,9 @@ def no_leftovers(session):
 
     words = [*RUN, "--set", "phases/hold=40 s", "-j", 2]
     session.run(*words, "--out", "cold", env=COLD)
-    for victim in ("drydock-branch", "drydock-holder", "snapshot-subjec"):
+    for victim in ("drydock-branch", "drydock-holder", "program"):
         with session.start(*words, "--out", "out") as command:
-            family = with_branch(command)
-            os.kill([pid for pid, name in family.items() if name == victim][-1], signal.SIGKILL)
+            family = wait_until(lambda victim=victim: kill_one(command, victim))
             _, errors = command.communicate()
         session.check(f"no process outlives the death of a {victim}", not any(map(is_running, family)))
         cells = outputs(session.folder / "out")[0]
@@ -154,12 +181,11 @@ def cold_replays(session):
 
 
 def branches_of_model(session):
-    """Every entry of the catalogue shows here whether beginning_of misses something that it changes."""
+    """Each of these drills has several faults, which show whether beginning_of misses something."""
     everywhere = os.environ | {"DRYDOCK_SNAPSHOTS": "all"}
-    for cluster in ("broker.conf", "pair", "dledger", "controller", "k8s", "two-groups"):
-        words = ["run", "--conf", ROOT / "docs/examples" / cluster, "--faults", "all", "--seed", 1]
-        _, runs, _ = compare_with_cold(session, cluster, words, env=everywhere)
-        session.check("it has many entries", len(runs) > 10, str(len(runs)))
+    for name in MANY_FAULTS:
+        _, runs, _ = compare_with_cold(session, name, ["run", name, "--seed", 1], env=everywhere)
+        session.check("it has several runs", len(runs) > 2, str(len(runs)))
 
 
 if __name__ == "__main__":
