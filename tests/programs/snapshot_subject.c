@@ -7,6 +7,7 @@
 #include <pthread.h>
 #include <semaphore.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -49,7 +50,7 @@ static void take(sem_t* semaphore) {
 
 static void* map(int descriptor, int flags) {
   if (descriptor >= 0) require(ftruncate(descriptor, kPage) == 0, "ftruncate");
-  void* const pages = mmap(nullptr, kPage, PROT_READ | PROT_WRITE, flags, descriptor, 0);
+  void* const pages = mmap(NULL, kPage, PROT_READ | PROT_WRITE, flags, descriptor, 0);
   require(pages != MAP_FAILED, "mmap");
   return pages;
 }
@@ -62,9 +63,8 @@ static void make_memory(void) {
   counters[2] = map(-1, MAP_SHARED | MAP_ANONYMOUS);
   counters[3] = map(open("/dev/shm/counter", O_RDWR | O_CREAT | O_TRUNC, 0600), MAP_SHARED);
   counters[4] = map(open("counter", O_RDWR | O_CREAT | O_TRUNC, 0600), MAP_SHARED);
-  counters[5] = shmat(shmget(IPC_PRIVATE, kPage, 0600), nullptr, 0);
-  counters[6] =
-      mmap(nullptr, kPage, PROT_READ | PROT_WRITE, MAP_SHARED, open("/dev/zero", O_RDWR), 0);
+  counters[5] = shmat(shmget(IPC_PRIVATE, kPage, 0600), NULL, 0);
+  counters[6] = mmap(NULL, kPage, PROT_READ | PROT_WRITE, MAP_SHARED, open("/dev/zero", O_RDWR), 0);
   exchange = map(-1, MAP_SHARED | MAP_ANONYMOUS);
   sem_init(&exchange->to_child, 1, 0);
   sem_init(&exchange->to_parent, 1, 0);
@@ -84,12 +84,12 @@ static bool take_pending(int signal) {
   sigset_t set;
   sigemptyset(&set);
   sigaddset(&set, signal);
-  return sigtimedwait(&set, nullptr, &(struct timespec){}) == signal;
+  return sigtimedwait(&set, NULL, &(struct timespec){}) == signal;
 }
 
 static void* run_thread(void*) {
   static char stack[kSignalStackBytes];
-  sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof stack}, nullptr);
+  sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof stack}, NULL);
   prctl(PR_SET_NAME, "second");
   __builtin_ia32_ldmxcsr(__builtin_ia32_stmxcsr() | 0x6000);  // It rounds towards zero.
   for (;;) {
@@ -97,13 +97,13 @@ static void* run_thread(void*) {
     take(&to_thread);
     require(take_pending(SIGUSR2), "the thread's pending signal");
     stack_t present;
-    require(sigaltstack(nullptr, &present) == 0 && present.ss_sp == stack, "signal stack");
+    require(sigaltstack(NULL, &present) == 0 && present.ss_sp == stack, "signal stack");
     char name[16] = "";
     require(prctl(PR_GET_NAME, name) == 0 && strcmp(name, "second") == 0, "thread name");
     require((__builtin_ia32_stmxcsr() & 0x6000) == 0x6000, "vector registers");
     sem_post(&from_thread);
   }
-  return nullptr;
+  return NULL;
 }
 
 static void on_alarm(int) { alarms = alarms + 1; }
@@ -119,7 +119,7 @@ static void run_round(long round) {
   kill(getpid(), SIGUSR1);
   kill(getpid(), SIGRTMIN);
   kill(getpid(), SIGRTMIN);
-  setitimer(ITIMER_REAL, &(struct itimerval){.it_value.tv_usec = kRoundUs}, nullptr);
+  setitimer(ITIMER_REAL, &(struct itimerval){.it_value.tv_usec = kRoundUs}, NULL);
   while (alarms < round) pause();
   require(take_pending(SIGUSR1) && !take_pending(SIGUSR1), "a pending signal");
   require(take_pending(SIGRTMIN) && take_pending(SIGRTMIN), "queued signals");
@@ -136,7 +136,7 @@ static void run_round(long round) {
 
 static void* stay_in_vfork(void*) {
   if (vfork() == 0) syscall(SYS_pause);
-  return nullptr;
+  return NULL;
 }
 
 int main(int count_of_words, char** words) {
@@ -144,7 +144,7 @@ int main(int count_of_words, char** words) {
   sigset_t blocked;
   sigfillset(&blocked);
   sigdelset(&blocked, SIGTERM);
-  sigprocmask(SIG_SETMASK, &blocked, nullptr);
+  sigprocmask(SIG_SETMASK, &blocked, NULL);
   make_memory();
   if (fork() == 0) {
     for (;;) {
@@ -154,17 +154,17 @@ int main(int count_of_words, char** words) {
     }
   }
   pthread_t thread;
-  pthread_create(&thread, nullptr, run_thread, nullptr);
-  if (strcmp(mode, "vfork") == 0) pthread_create(&thread, nullptr, stay_in_vfork, nullptr);
+  pthread_create(&thread, NULL, run_thread, NULL);
+  if (strcmp(mode, "vfork") == 0) pthread_create(&thread, NULL, stay_in_vfork, NULL);
   if (strcmp(mode, "private") == 0) map(memfd_create("private", 0), MAP_PRIVATE);
   if (strcmp(mode, "random") == 0) {
     unsigned long number = 0;
     __asm__ volatile("rdrand %0" : "=r"(number));
     dprintf(STDOUT_FILENO, "number %lu\n", number);
   }
-  sigaction(SIGALRM, &(struct sigaction){.sa_handler = on_alarm}, nullptr);
+  sigaction(SIGALRM, &(struct sigaction){.sa_handler = on_alarm}, NULL);
   sigdelset(&blocked, SIGALRM);
-  sigprocmask(SIG_SETMASK, &blocked, nullptr);
+  sigprocmask(SIG_SETMASK, &blocked, NULL);
   for (long round = 1;; ++round) {
     run_round(round);
     dprintf(STDOUT_FILENO, "round %ld\n", round);
