@@ -64,7 +64,8 @@ TEST(Loader, RefusesWhatIsNotImplementedByName) {
   EXPECT_EQ(refusal([](Json& j) { j["record"] = Json::object(); }),
             "/record: unknown key; the keys here are drill, title, why, seeds, demands, topology, "
             "conf, behaviour, load, topics, phases, faults, expectations, matrix, timing, "
-            "rocketmq, allow, store, clients, programs, checks, program_directory");
+            "rocketmq, allow, store, clients, programs, checks, program_directory, shortcuts, "
+            "start_seed");
   EXPECT_EQ(refusal([](Json& j) { j["faults"]["kill"][0]["do"] = "net.cut"; }),
             "/faults/kill/0/do: unknown fault 'net.cut'; see 'drydock list faults'");
   EXPECT_EQ(refusal([](Json& j) { j["topology"]["brokers"]["b"]["role"] = "learner"; }),
