@@ -137,6 +137,8 @@ struct AtCrashPoint {
   std::uint64_t seed = 0;
   // The name of a point in a user's own program. If it is not empty, `point` is unused.
   PointName own_name = {};
+  // If not 0, only this incarnation counts. The first is the one that runs when the plan is armed.
+  std::uint64_t incarnation = 0;
   friend bool operator==(const AtCrashPoint&, const AtCrashPoint&) = default;
 };
 // Returns the first occurrence, counted from 1, that fires if each has a chance of 1 in `one_in`.

@@ -153,8 +153,10 @@ void Scheduler::process_starting(const std::string& name, ProcessHandle& process
 void Scheduler::arm_crash_point(std::size_t index, ProcessHandle& process) {
   if (statuses_[index].state != FaultStatus::State::armed) return;
   AtCrashPoint at = std::get<AtCrashPoint>(plan_.faults[index].when);
+  const std::uint64_t earlier = armed_[index]->incarnations++;
+  if (at.incarnation != 0 && at.incarnation != earlier + 1) return;
   if (at.one_in > 0) {
-    RandomStream random(at.seed, "incarnation/" + std::to_string(armed_[index]->incarnations++));
+    RandomStream random(at.seed, "incarnation/" + std::to_string(earlier));
     at.occurrence = draw_occurrence(random, at.one_in);
   }
   targets_.arm(process, at, armed_[index]->begin);

@@ -80,7 +80,7 @@ class Scheduler : public Injector {
     std::vector<std::string> hit;  // Hosts or processes.
     std::vector<Undo> undo;
     std::vector<Meter> meters;  // Each returns its gain since the fault began.
-    int incarnations = 0;       // How many have drawn the occurrence of a one-in-N crash point.
+    std::uint64_t incarnations = 0;  // How many have been offered its crash point.
   };
 
   std::vector<std::string> hosts_meant(const Selector& selector);

@@ -152,6 +152,24 @@ def one_in_n(session):
     session.check("so the seeds fire in different recoveries", len(fired) > 1, str(fired))
 
 
+def one_incarnation(session):
+    kills = [
+        {"do": "process.kill", "on": "broker-a", "when": {"at": f"{second} s"}, "for": "0 s"}
+        for second in (1, 3, 5)
+    ]
+    point = {"crash_point": "store.after-append"}
+    steps = [
+        {"do": "clock.step", "on": "broker-a", "by": "1 ms", "when": point | {"incarnation": number}}
+        for number in (1, 2, 4)
+    ]
+    drill = shipped("faults/one-in-n.json", *kills, *steps) | {"timing": "instant"}
+    drill["phases"]["hold"] = "8 s"
+    (run,) = runs(session, "three faults aim at three incarnations", drill, seeds="1")
+    times = [fault["began_ns"] for fault in run["faults"]]
+    kills_before = [sum(kill < step for kill in times[:3]) for step in times[3:]]
+    session.check("each fires in its own", kills_before == [0, 1, 3], str(times))
+
+
 def slow_boot(session):
     outages = []
     for delay in ("1 ms", "40 s"):
@@ -226,6 +244,8 @@ def refusals(session):
         {"do": "process.kill", "when": {"event": "store.flushed", "one_in": 2, "occurrence": 2}},
         "cannot be combined with occurrence",
     )
+    second_life = {"crash_point": "store.after-append", "incarnation": 2}
+    refused(plain, {"do": "process.kill", "on": "role:master", "when": second_life}, "the name of one broker")
     for fault in (
         {"do": "fs.slow-check", "delay": "1 s"},
         {"do": "fs.slow-unlink", "delay": "1 s"},
@@ -243,4 +263,8 @@ def refusals(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(drills, crash_points, repeated_damage, one_in_n, slow_boot, second_disk, refusals))
+    sys.exit(
+        main(
+            drills, crash_points, repeated_damage, one_in_n, one_incarnation, slow_boot, second_disk, refusals
+        )
+    )

@@ -12,6 +12,8 @@ struct ExploredRun {
   scenarios::DrawnTrial drawn;
   scenarios::Outcome outcome;
   bool repeated = false;  // Every tenth is, and must have the same fingerprint.
+  // The runs that a search derives from a seed's own run have that seed too, and count from 1.
+  std::int64_t derived = 0;
 };
 
 // first, first + step, ...

@@ -44,10 +44,11 @@ void FailureFolders::save(const scenarios::Trial& trial, const scenarios::Outcom
       example.folder += "/latest";
     }
     while (!why_failure_cannot_be_saved(example.folder).empty()) example.folder += "/latest";
-  } else if (example.seed == trial.seed) {
+  } else if (example.seed == trial.seed && example.plan == trial.plan) {
     return;
   }
   example.seed = trial.seed;
+  example.plan = trial.plan;
   save_failure(example.folder, trial, outcome);
 }
 

@@ -32,6 +32,7 @@ class FailureFolders {
   struct Example {
     std::string folder;
     std::uint64_t seed = 0;
+    faults::Plan plan;
   };
 
   std::string out_;

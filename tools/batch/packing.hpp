@@ -130,4 +130,18 @@ void unpack(std::string_view& bytes, T& value) {
   }
 }
 
+template <typename T>
+std::string packed(const T& value) {
+  std::string bytes;
+  pack(value, bytes);
+  return bytes;
+}
+
+template <typename T>
+T unpacked(std::string_view bytes) {
+  T value;
+  unpack(bytes, value);
+  return value;
+}
+
 }  // namespace drydock::cli

@@ -131,7 +131,13 @@ void RunDatabase::add(const std::vector<ExploredRun>& runs,
     for (const ExploredRun& run : runs) {
       const scenarios::Outcome& outcome = run.outcome;
       const bool passed = outcome.verdict == reports::Verdict::pass;
-      execute(row, exploration_, static_cast<std::int64_t>(run.drawn.trial.seed), run.drawn.drill,
+      // A seed is unique within an exploration, so the runs that are derived from it need others.
+      const std::string exploration =
+          run.derived == 0 ? exploration_ : exploration_ + "." + std::to_string(run.derived);
+      if (run.derived > 0) query("INSERT OR IGNORE INTO explorations SELECT ?, started, drydock, subject, shard "
+            "FROM explorations WHERE exploration = ?",
+            {exploration, exploration_});
+      execute(row, exploration, static_cast<std::int64_t>(run.drawn.trial.seed), run.drawn.drill,
               reports::text_of(run.drawn.cell), kinds_fired(run), unchecked(run),
               std::string(name_of(outcome.verdict)), outcome.signature, outcome.note,
               outcome.fingerprint, outcome.acked, outcome.lost, outcome.rto_ns, outcome.virtual_ns,

@@ -34,20 +34,6 @@ using on_linux::OwnedDescriptor;
 
 constexpr int kRequests = STDERR_FILENO + 1;  // The holder's end of SnapshotHolder::requests_.
 
-template <class T>
-std::string packed(const T& value) {
-  std::string bytes;
-  pack(value, bytes);
-  return bytes;
-}
-
-template <class T>
-T unpacked(std::string_view bytes) {
-  T value;
-  unpack(bytes, value);
-  return value;
-}
-
 // It leaves the holder's own run, which ends its programs. No handler of std::exception takes it.
 struct NoMoreBranches {
   bool is_wanted = false;  // The command has asked for the end.

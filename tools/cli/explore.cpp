@@ -180,9 +180,11 @@ void explore_shard(ExploreOptions options, SearchWorld& world, const Shard& shar
   RunDatabase database(shard.file, RunDatabase::Access::write);
   database.begin(world.subject, options.shard);
   ExplorationReport report;
+  std::int64_t seeds = 0;
   const auto keep = [&](const auto& runs, const auto& coverage) {
     database.add(runs, coverage);
-    shard.progress(report.runs());
+    seeds += std::ranges::count(runs, 0, &ExploredRun::derived);
+    shard.progress(seeds);
   };
   if (!run_search(options, world, report, keep)) throw Interrupted();
   database.save_report(report.saved());

@@ -46,14 +46,15 @@ Choice choice_of(const RunsOptions& options) {
 
 std::string run_counts() { return "count(*) AS runs, sum(" + std::string(kFailed) + ") AS failed"; }
 
+// The runs that a search has derived belong to an exploration whose name has a suffix.
 std::string trend_columns() {
-  return "started, exploration, shard, " + run_counts() +
+  return "started, min(exploration) AS exploration, shard, " + run_counts() +
          ", count(DISTINCT nullif(signature, '')) AS signatures,"
          " count(*) * 3600000 / (sum(cpu_ns) / 1000000) AS 'per CPU hour', subject";
 }
 
 constexpr const char* kTrendOrder =
-    " GROUP BY exploration ORDER BY started DESC, explorations.rowid DESC";
+    " GROUP BY substr(runs.exploration, 1, 16) ORDER BY started DESC, explorations.rowid DESC";
 
 std::string table_of(const RunDatabase& database, const RunsOptions& options) {
   const Choice choice = choice_of(options);

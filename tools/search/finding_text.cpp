@@ -6,13 +6,13 @@
 
 #include "reports/record/numbers.hpp"
 #include "tools/search/findings.hpp"
+#include "tools/sweep/line_shape.hpp"
 
 namespace drydock::cli {
 namespace {
 
 constexpr std::size_t kExcerptLinesMax = 80;
 constexpr std::size_t kExcerptColumnsMax = 300;
-constexpr std::size_t kShapeLettersMax = 28;
 // These lines are statistics, or tell of clients that come and go.
 constexpr std::array kRoutineLines = {"] Stats ",        "NETTY ",       "[WATERMARK]",
                                       "auto-read is ",   "PERF_COUNTER", "[STORETPS]",
@@ -28,16 +28,6 @@ struct ParsedLogLine {
     const std::string_view rest = std::string_view(end).substr(1);
     process = rest.substr(0, rest.find(' '));
     message = rest.substr(process.size() + 1);
-  }
-
-  // Lines from the same statement differ mostly in their numbers, and towards their ends.
-  std::string shape() const {
-    std::string letters;
-    for (const char c : message) {
-      if (std::islower(static_cast<unsigned char>(c)) != 0) letters += c;
-      if (letters.size() == kShapeLettersMax && !message.starts_with('\t')) break;
-    }
-    return letters;
   }
 
   std::int64_t time_ns = 0;
@@ -100,7 +90,7 @@ std::set<std::size_t> unusual_lines(const reports::RunResult& run, const LogLine
   std::set<std::pair<std::size_t, std::size_t>> ranked;
   for (std::size_t i = 0; i < log.size(); ++i) {
     const ParsedLogLine line(log[i]);
-    const std::string shape = line.shape();
+    const std::string shape = line_shape(line.message);
     const bool info = line.message.starts_with("INFO ");
     if (line.time_ns < from_ns && !line.message.starts_with("ERROR ")) usual.insert(shape);
     // Drydock's own lines, and those of its Java client, begin with a word in lower case.
@@ -128,12 +118,9 @@ std::vector<std::string> finding_text(const scenarios::Experiment& experiment,
                                       const std::vector<JarFinding>& findings) {
   std::vector<std::string> text = {
       "Drydock finding: " + (findings.empty() ? run.signature : findings.front().signature()),
-      fmt::format(
-          "RocketMQ {}{}, drill {}, seed {}; drill.json has the settings",
-          experiment.facts.rocketmq,
-          experiment.facts.jars.value_or(reports::JarFacts()).own_build ? " (your own build)" : "",
-          experiment.drill.id, run.seed),
-      ""};
+      fmt::format("Drill {}, seed {}", experiment.drill.id, run.seed), ""};
+  text.append_range(reproduction_text(experiment, run, findings));
+  text.insert(text.end(), {"", "Actual result"});
   std::set<std::size_t> marked;
   for (const JarFinding& finding : findings) {
     text.push_back(fmt::format("Symptom {}: {}", finding.symptom, finding.text));

@@ -30,6 +30,11 @@ std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
 std::optional<reports::MatchingDefect> matching_defect(const scenarios::Experiment& experiment,
                                                        const reports::DrillResult& result);
 
+// Returns the first part of finding.txt: the release, the settings, the steps and the expected
+// result. A reader without Drydock can follow it.
+std::vector<std::string> reproduction_text(const scenarios::Experiment& experiment,
+                                           const reports::RunResult& run,
+                                           const std::vector<JarFinding>& findings);
 // Returns the lines of finding.txt. The first finding, if there is one, names the run.
 std::vector<std::string> finding_text(const scenarios::Experiment& experiment,
                                       const reports::RunResult& run, const LogLines& log,

@@ -2,10 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <ranges>
+
 #include "engine/config/release_keys.hpp"
 #include "faults/nemesis/jar_episodes.hpp"
 #include "scenarios/src/drill/beginning.hpp"
 #include "scenarios/src/experiment/message_kinds.hpp"
+#include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/world_sim/scenario_loading.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 
 namespace drydock::cli {
@@ -38,18 +42,49 @@ std::vector<scenarios::Experiment> with_long_inject(std::vector<scenarios::Exper
   return clusters;
 }
 
+// A sweep examines one store at a time. A DLedger broker without peers has the same store as one of
+// three, and its runs cost a quarter.
+std::vector<scenarios::Experiment> with_lone_members(std::vector<scenarios::Experiment> clusters,
+                                                     const ExploreOptions& options) {
+  if (!options.experiment.scenario.empty() || options.experiment.names_cluster()) return clusters;
+  const auto group = std::ranges::find_if(clusters, [](const scenarios::Experiment& cluster) {
+    return cluster.cells.front().brokers.front().store.dledger;
+  });
+  if (group == clusters.end()) return clusters;
+  const scenarios::Drill& drill = group->drill;
+  scenarios::ScenarioText scenario(drill.canonical);
+  scenario.set("/drill", drill.id + "-alone");
+  scenario.set("/title", "One broker in DLedger mode");
+  for (const scenarios::BrokerSpec& broker : drill.brokers | std::views::drop(1)) {
+    for (const std::string& place : {"/topology/brokers/" + broker.name, "/conf/" + broker.name,
+                                     "/topology/hosts/" + broker.host})
+      scenario.erase(place);
+  }
+  scenarios::Experiment alone =
+      load_for(target_of(*options.world, options.real), drill.source.file, scenario.at(""));
+  clusters.push_back(std::move(alone));
+  return clusters;
+}
+
 // Small clusters get more turns, so that each takes a similar share of the CPU time.
-std::vector<std::size_t> turns_of(const std::vector<scenarios::Experiment>& clusters) {
+std::vector<std::size_t> turns_of(const RealPlans& plans, std::size_t clusters) {
   constexpr std::size_t kRounds = 6;
   std::vector<std::size_t> turns;
   for (std::size_t round = 0; round < kRounds; ++round) {
-    for (std::size_t i = 0; i < clusters.size(); ++i) {
-      const std::size_t brokers = clusters[i].drill.brokers.size();
-      const std::size_t every = std::min(kRounds, brokers * (brokers + 1) / 2);
+    for (std::size_t i = 0; i < clusters; ++i) {
+      const scenarios::Drill& drill = plans.cluster(i).drill;
+      const std::size_t brokers = drill.brokers.size();
+      const std::size_t every =
+          std::min(kRounds, brokers * (brokers + 1) / 2 + (drill.ha->elects_masters() ? 1 : 0));
       if (round % every == i % every) turns.push_back(i);
     }
   }
   return turns;
+}
+
+faults::Plan with_power_loss(faults::Plan plan) {
+  plan.faults.emplace_back().kind = faults::FaultKind::host_power_loss;
+  return plan;
 }
 
 void set_for_all_brokers(scenarios::Trial& trial, const char* key, const char* value) {
@@ -83,6 +118,8 @@ void vary_built_in(scenarios::Trial& trial, RocketMqRelease release, RandomStrea
                            !trial.scenario.at("/load/consumers/popped").empty();
   if (has_key(release, "timerWheelEnable"))
     set_for_all_brokers(trial, "timerWheelEnable", needs_wheel ? "true" : "false");
+  if (has_key(release, "storeType") && random.chance(1, 6))
+    set_for_all_brokers(trial, "storeType", "defaultRocksDB");
 }
 
 }  // namespace
@@ -91,8 +128,10 @@ JarPlans::JarPlans(const ExploreOptions& options,
                    const std::vector<scenarios::Experiment>& clusters)
     : built_in_(options.experiment.scenario.empty() && !options.experiment.names_cluster()),
       limits_(options.unlimited ? faults::Limits::unlimited : faults::Limits::atlas),
-      plans_(with_long_inject(clusters), options.unlimited, *options.world),
-      turns_(turns_of(clusters)) {
+      plans_(with_long_inject(with_lone_members(clusters, options)), options.unlimited,
+             *options.world),
+      turns_(turns_of(plans_, clusters.size())),
+      swept_turns_(turns_of(plans_, plans_.clusters())) {
   if (options.experiment.names_cluster()) settings_ = read_cluster(options.experiment);
   settings_.release = behaviour_in(clusters.front().drill).release();
   const char* const usual = options.experiment.scenario.empty() ? "all" : "ordinary";
@@ -117,46 +156,82 @@ void JarPlans::add_kinds(scenarios::Trial& trial, RandomStream random) const {
 
 // A plan can change the beginning. For example, a full disk needs an older broker.
 scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed) const {
+  if (is_swept_seed(seed)) return draw_swept(seed).run;
   const auto beginning_in = [](const scenarios::DrawnTrial& drawn) {
     const scenarios::Experiment experiment = scenarios::load_trial(drawn.trial);
     return beginning_of(experiment, experiment.cells.front());
   };
-  const std::string wanted = beginning_in(draw(first_seed_in_group(seed), 0));
+  const auto in_group = [this, group = (seed - 1) / kSeedsPerGroup](std::uint64_t own, int attempt) {
+    return draw(own, attempt, group, /*is_swept=*/false).run;
+  };
+  const std::string wanted = beginning_in(in_group(first_seed_in_group(seed), 0));
   for (int attempt = 0; attempt < kFittingDrawsMax; ++attempt) {
-    scenarios::DrawnTrial drawn = draw(seed, attempt);
+    scenarios::DrawnTrial drawn = in_group(seed, attempt);
     if (beginning_in(drawn) == wanted) return drawn;
   }
-  return draw(seed, 0);
+  return in_group(seed, 0);
 }
 
-scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed, int attempt) const {
-  const std::uint64_t group = (seed - 1) / kSeedsPerGroup;
-  const std::size_t turn = group % turns_.size();
-  const std::size_t cluster = turns_[turn];
-  const std::uint64_t earlier_groups = group / turns_.size() * std::ranges::count(turns_, cluster) +
-                                       std::ranges::count(std::span(turns_).first(turn), cluster);
-  const faults::Harshness harshness =
-      kHarshnessByGroup.at(earlier_groups % kHarshnessByGroup.size());
+// A repetition leaves out the later faults, so none of them may change the beginning.
+JarPlans::Drawn JarPlans::draw_swept(std::uint64_t seed) const {
+  for (int attempt = 0;; ++attempt) {
+    Drawn drawn = draw(seed, attempt, (seed - 1) / 2, /*is_swept=*/true);
+    if (attempt == kFittingDrawsMax ||
+        (!drawn.run.suspended.contains(faults::Guarantee::integrity) &&
+         !std::ranges::contains(drawn.run.trial.plan.faults, faults::FaultKind::disk_fill,
+                                &faults::Fault::kind)))
+      return drawn;
+  }
+}
+
+GuaranteesOf JarPlans::guarantees_in(std::uint64_t seed) const {
+  return [drawn = draw_swept(seed)](const faults::Plan& plan) {
+    const faults::Arena& arena = drawn.arena;
+    const faults::Suspensions& unchecked = drawn.run.suspended;
+    // DLedger acknowledges before its flush, whatever the settings say.
+    const bool keeps_acked = !unchecked.contains(faults::Guarantee::durability) &&
+                             !may_lose_messages(plan, arena) &&
+                             (!arena.raft || plan.faults.back().kind == faults::FaultKind::process_kill);
+    return Guarantees{.applies = !unchecked.contains(faults::Guarantee::integrity) &&
+                                 !suspends_more(suspended_by(plan, arena), unchecked),
+                      .keeps_acked = keeps_acked,
+                      .keeps_delivered = keeps_acked && brokers_in(drawn.run.trial) == 1 &&
+                                         !unchecked.contains(faults::Guarantee::delivery)};
+  };
+}
+
+JarPlans::Drawn JarPlans::draw(std::uint64_t seed, int attempt, std::uint64_t number,
+                               bool is_swept) const {
+  const std::vector<std::size_t>& turns = is_swept ? swept_turns_ : turns_;
+  const std::size_t turn = number % turns.size();
+  const std::size_t cluster = turns[turn];
+  const std::uint64_t earlier_turns = number / turns.size() * std::ranges::count(turns, cluster) +
+                                      std::ranges::count(std::span(turns).first(turn), cluster);
+  const faults::Harshness harshness = kHarshnessByGroup.at(earlier_turns % kHarshnessByGroup.size());
+  const auto stream = [&](const char* name) {
+    return RandomStream(number, fmt::format("{}-{}", is_swept ? "sweep" : "jar", name));
+  };
+  faults::Arena arena;
   const auto generate = [&](const scenarios::Campaign& campaign, std::uint64_t own) {
-    bool may_lose = false;
     scenarios::DrawnTrial drawn =
-        campaign.make(RandomStream(group, "jar-cell").next(), [&](const faults::Arena& arena) {
-          faults::DrawnPlan faults = draw_jar_faults(arena, limits_, harshness, own);
-          may_lose = may_lose_messages(faults.plan, arena);
-          return faults;
+        campaign.make(stream("cell").next(), [&](const faults::Arena& of_cell) {
+          arena = of_cell;
+          return draw_jar_faults(arena, limits_, harshness, own);
         });
+    const faults::Plan& plan = drawn.trial.plan;
     if (!drawn.suspended.contains(faults::Guarantee::durability)) {
       drawn.trial.scenario.set("/expectations/-/every_run", "latent_loss = 0");
       // Only the loss of an ordinary message can be excused.
-      if (!may_lose && std::ranges::none_of(drawn.trial.plan.faults, faults::disturbs_delays))
-        add_kinds(drawn.trial, RandomStream(group, "jar-kinds"));
+      if (!may_lose_messages(is_swept ? with_power_loss(plan) : plan, arena) &&
+          std::ranges::none_of(plan.faults, faults::disturbs_delays))
+        add_kinds(drawn.trial, stream("kinds"));
     }
-    if (built_in_)
-      vary_built_in(drawn.trial, settings_.release, RandomStream(group, "jar-settings"));
+    if (built_in_) vary_built_in(drawn.trial, settings_.release, stream("settings"));
     return drawn;
   };
   RandomStream random(seed, fmt::format("jar-plans/{}", attempt));
-  return plans_.draw(seed, cluster, random, generate);
+  scenarios::DrawnTrial drawn = plans_.draw(seed, cluster, random, generate);
+  return {std::move(drawn), std::move(arena)};
 }
 
 }  // namespace drydock::cli

@@ -4,6 +4,7 @@
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
 #include "tools/search/jar_plans.hpp"
+#include "tools/search/sweep_guide.hpp"
 #include "tools/search/traced_search.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
@@ -33,6 +34,7 @@ class JarSearch final : public TracedSearch {
       : TracedSearch(options),
         excluded_(checked_exclusions(options.excluded)),
         plans_(options, clusters) {
+    first_runs_per_job_ = kSeedsPerGroup;
     scenarios::Experiment first = plans_.first_cluster();
     prepare_world(first, options.real);
     if (!options.remote.dry_run) install_jars(options.real, "", first);
@@ -45,9 +47,8 @@ class JarSearch final : public TracedSearch {
                           real_version(first.drill, options.real));
   }
 
-  std::string summary(const ExplorationReport& report,
-                      const Coverage& /*coverage*/) const override {
-    return report.summary() + cost_lines(report);
+  std::string summary(const ExplorationReport& report, const Coverage& coverage) const override {
+    return report.summary() + sweep_summary(coverage, report.cpu_time()) + cost_lines(report);
   }
 
   std::optional<reports::Judgement> judgement(const ExplorationReport& report) const override {
@@ -71,17 +72,44 @@ class JarSearch final : public TracedSearch {
  private:
   scenarios::DrawnTrial draw(std::uint64_t seed) const override { return plans_.draw(seed); }
 
-  scenarios::Outcome run(const scenarios::Experiment& experiment, std::uint64_t seed,
-                         const scenarios::FurtherRuns& began) const override {
-    const auto rank = [this](const JarFinding& finding) {
+  FindingRank rank() const {
+    return [this](const JarFinding& finding) {
       return (excluded_.has(finding.signature()) ? 2 : 0) + (finding.defect == nullptr ? 0 : 1);
     };
+  }
+
+  scenarios::Outcome run(const scenarios::Experiment& experiment, std::uint64_t seed,
+                         const scenarios::FurtherRuns& began) const override {
     LogLines log;
-    return run_on_jars(experiment, seed, rank, log, began);
+    return run_on_jars(experiment, seed, rank(), log, began);
+  }
+
+  bool starts_alone(const ExploredRun& run) const override { return guide_.is_swept(run); }
+
+  scenarios::Outcome run_alone(const scenarios::Experiment& experiment,
+                               const ExploredRun& wanted) const override {
+    const std::uint64_t seed = wanted.drawn.trial.seed;
+    scenarios::Outcome outcome;
+    const auto make_run = [&](scenarios::RunMeans means) {
+      LogLines log;
+      means.log = &log;
+      const reports::RunResult run = run_one(experiment, experiment.cells.front(), seed, means);
+      outcome = outcome_on_jars(experiment, run, rank(), log);
+    };
+    std::string details = guide_.sweep_of(wanted, make_run, plans_.guarantees_in(seed));
+    outcome.details = std::move(details);
+    return outcome;
+  }
+
+  void note(const ExploredRun& run) override { guide_.count(run, coverage_); }
+  std::vector<ExploredRun> derive(std::span<const ExploredRun> round,
+                                  bool search_continues) override {
+    return guide_.derive(round, search_continues);
   }
 
   Exclusions excluded_;
   JarPlans plans_;
+  SweepGuide guide_;
 };
 
 }  // namespace

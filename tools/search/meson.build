@@ -6,7 +6,9 @@ search_sources += files(
   'jar_search.cpp',
   'program_search.cpp',
   'recorded_jars.cpp',
+  'reproduction_text.cpp',
   'search_worlds.cpp',
   'shrink_jars.cpp',
+  'sweep_guide.cpp',
   'traced_search.cpp',
 )

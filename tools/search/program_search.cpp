@@ -131,7 +131,9 @@ class ProgramSearch final : public TracedSearch {
     return outcome;
   }
 
-  void note(std::uint64_t seed, const scenarios::Outcome& outcome) override {
+  void note(const ExploredRun& run) override {
+    const scenarios::Outcome& outcome = run.outcome;
+    const std::uint64_t seed = run.drawn.trial.seed;
     for (auto& [check, runs] : tested_)
       runs += std::ranges::count(outcome.features, scenarios::kTestedCheck + check) > 0 ? 1 : 0;
     if (std::ranges::count(outcome.features, scenarios::kProgramCrashed) > 0) crashes_.insert(seed);

@@ -87,6 +87,12 @@ scenarios::Outcome run_on_jars(const scenarios::Experiment& experiment, std::uin
   const reports::RunResult run =
       began ? run_from_snapshot(experiment, cell, seed, {.further = began, .log = &log})
             : run_one(experiment, cell, seed, scenarios::RunMeans{.log = &log});
+  return outcome_on_jars(experiment, run, rank, log);
+}
+
+scenarios::Outcome outcome_on_jars(const scenarios::Experiment& experiment,
+                                   const reports::RunResult& run, const FindingRank& rank,
+                                   const LogLines& log) {
   scenarios::Outcome outcome = scenarios::outcome_of(run, {});
   outcome.jars = experiment.facts.jars;
   outcome.platform = run.platform;

@@ -30,6 +30,10 @@ using FindingRank = std::function<int(const JarFinding&)>;
 scenarios::Outcome run_on_jars(const scenarios::Experiment& experiment, std::uint64_t seed,
                                const FindingRank& rank, LogLines& log,
                                const scenarios::FurtherRuns& began = nullptr);
+// Returns the same for a run that has been made.
+scenarios::Outcome outcome_on_jars(const scenarios::Experiment& experiment,
+                                   const reports::RunResult& run, const FindingRank& rank,
+                                   const LogLines& log);
 void write_jar_log(const std::string& file, const LogLines& log);
 
 // One run of the file, and the trials that are derived from it.

@@ -5,8 +5,9 @@
 //   program_search  the search of a drill with the user's own programs
 //   jar_search      the search of the jars in the simulator
 //   jar_plans       its clusters, loads and faults
+//   sweep_guide     the runs that it derives from its sweeps; see tools/sweep
 //   findings        the symptoms of a run, and the known defects that explain them
-//   finding_text    the timeline and the log lines of finding.txt
+//   finding_text    the timeline and the log lines of finding.txt; reproduction_text has its steps
 //   recorded_jars   runs a repro.json of the jars or of programs; jar_replay and shrink_jars build
 //   on it
 #pragma once

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <ranges>
 
 #include "reports/record/numbers.hpp"
 #include "tools/batch/runs.hpp"
@@ -12,8 +13,6 @@
 namespace drydock::cli {
 namespace {
 
-// The cores wait for each other only at the end of a round.
-constexpr std::int64_t kRunsPerJobAndRound = 40;
 constexpr const char* kNotStarted = "not started";
 
 }  // namespace
@@ -24,69 +23,94 @@ TracedSearch::TracedSearch(const ExploreOptions& options)
       shrink_for_(duration_of("--shrink-for", options.shrink_for.value_or("5 min"))),
       pool_(pool_for_jars(options.pool)) {}
 
-scenarios::DrawnTrial TracedSearch::draw_in_group(std::uint64_t seed) const {
-  scenarios::DrawnTrial drawn = draw(seed);
-  if (drawn.trial.scenario.at("/start_seed").empty())
-    drawn.trial.scenario.set_json("/start_seed", std::to_string(first_seed_in_group(seed)));
-  return drawn;
+ExploredRun TracedSearch::run_of(const Planned& planned) const {
+  if (planned.derived) return *planned.derived;
+  ExploredRun run{draw(planned.seed), {}, planned.repeated};
+  scenarios::ScenarioText& scenario = run.drawn.trial.scenario;
+  const std::uint64_t start = starts_alone(run) ? planned.seed : first_seed_in_group(planned.seed);
+  if (scenario.at("/start_seed").empty()) scenario.set_json("/start_seed", std::to_string(start));
+  return run;
 }
 
 scenarios::Experiment TracedSearch::load(const scenarios::Trial& trial) const {
   return load_on_recorded_jars(facts.jars, "the search", options_.real.home, trial);
 }
 
-Branches TracedSearch::branches_for(std::vector<std::uint64_t> seeds, const StopRule& rule) const {
-  std::vector<std::uint64_t> groups(seeds.size());
-  std::ranges::transform(seeds, groups.begin(), first_seed_in_group);
-  const auto run_at = [this, seeds = std::move(seeds), &rule,
-                       latest = std::make_shared<scenarios::Experiment>()](
+Branches TracedSearch::branches_for(const std::vector<Planned>& round, const StopRule& rule) const {
+  // A key is a seed, and says whether the runs have been derived from it.
+  std::map<std::pair<std::uint64_t, bool>, std::uint64_t> numbers;
+  std::vector<std::uint64_t> groups;
+  for (const Planned& each : round) {
+    ExploredRun undrawn;
+    undrawn.drawn.trial.seed = each.seed;
+    const std::pair key(each.derived ? each.seed : first_seed_in_group(each.seed),
+                        each.derived.has_value());
+    groups.push_back(starts_alone(each.derived.value_or(undrawn))
+                         ? groups.size()
+                         : numbers.try_emplace(key, groups.size()).first->second);
+  }
+  const auto run_at = [this, &round, &rule, latest = std::make_shared<scenarios::Experiment>()](
                           std::uint64_t number) -> std::optional<WantedRun> {
-    if (rule.out_of_time()) return std::nullopt;
+    if (rule.out_of_time() && !round[number].derived) return std::nullopt;
     try {
-      *latest = load(draw_in_group(seeds[number]).trial);
+      *latest = load(run_of(round[number]).drawn.trial);
     } catch (const scenarios::InputError&) {
       return std::nullopt;  // The run's worker reports it.
     }
-    return WantedRun{&latest->cells.front(), seeds[number], latest.get()};
+    return WantedRun{&latest->cells.front(), round[number].seed, latest.get()};
   };
   return {std::move(groups), run_at, {.jobs = jobs_of(options_.pool.jobs), .keeps_log = true}};
 }
 
+std::optional<std::vector<ExploredRun>> TracedSearch::make_round(const std::vector<Planned>& round,
+                                                                 const StopRule& rule,
+                                                                 Progress& progress,
+                                                                 const Take& take) {
+  const auto work = [&](std::size_t i, const scenarios::FurtherRuns& began) {
+    const ExploredRun each = run_of(round[i]);
+    if (rule.out_of_time() && (each.derived == 0 || starts_alone(each)))
+      return scenarios::Outcome{.signature = kNotStarted};
+    const scenarios::Experiment experiment = load(each.drawn.trial);
+    scenarios::Outcome outcome =
+        starts_alone(each) ? run_alone(experiment, each) : run(experiment, round[i].seed, began);
+    if (each.repeated) compare_repeat(outcome, run(experiment, round[i].seed, nullptr));
+    return outcome;
+  };
+  std::map<std::size_t, ExploredRun> finished;
+  const auto done = [&](std::size_t i, const scenarios::Outcome& outcome) {
+    if (outcome.signature == kNotStarted) return;
+    ExploredRun& run = finished[i] = run_of(round[i]);
+    run.outcome = outcome;
+    run.outcome.jars = facts.jars;  // A worker that has crashed returns none.
+    note(run);
+    take({run}, coverage_);
+    progress.remark(fmt::format("seed {}{}, {}: {}", round[i].seed,
+                                run.derived > 0 ? " with another crash" : "",
+                                printable(run.drawn.drill),
+                                outcome.signature.empty() ? "passes" : outcome.signature));
+    if (run.derived == 0) progress.step();
+  };
+  Branches branches = branches_for(round, rule);
+  if (pool_.run_until_interrupted(branches, work, done).interrupted) return std::nullopt;
+  return finished | std::views::values | std::ranges::to<std::vector>();
+}
+
 bool TracedSearch::search(Seeds seeds, const StopRule& rule, Progress& progress, const Take& take) {
+  constexpr auto kGroup = static_cast<std::int64_t>(kSeedsPerGroup);
   progress.print_lines();
-  const std::int64_t round_max = kRunsPerJobAndRound * jobs_of(options_.pool.jobs);
-  for (std::int64_t made = 0; const std::int64_t count = std::min(round_max, rule.runs_left(made));
-       made += count) {
-    const auto wanted = [&](std::size_t i) {
-      const std::int64_t index = made + static_cast<std::int64_t>(i);
-      return ExploredRun{draw_in_group(seeds.at(index)), {}, (index + 1) % kRepeatEvery == 0};
-    };
-    const auto work = [&](std::size_t i, const scenarios::FurtherRuns& began) {
-      if (rule.out_of_time()) return scenarios::Outcome{.signature = kNotStarted};
-      const ExploredRun each = wanted(i);
-      const scenarios::Experiment experiment = load(each.drawn.trial);
-      scenarios::Outcome outcome = run(experiment, each.drawn.trial.seed, began);
-      if (each.repeated) compare_repeat(outcome, run(experiment, each.drawn.trial.seed, nullptr));
-      return outcome;
-    };
-    const auto done = [&](std::size_t i, const scenarios::Outcome& outcome) {
-      if (outcome.signature == kNotStarted) return;
-      ExploredRun finished = wanted(i);
-      finished.outcome = outcome;
-      finished.outcome.jars = facts.jars;  // A worker that has crashed returns none.
-      note(finished.drawn.trial.seed, outcome);
-      take({finished}, {});
-      progress.remark(fmt::format("seed {}, {}: {}", finished.drawn.trial.seed,
-                                  printable(finished.drawn.drill),
-                                  outcome.signature.empty() ? "passes" : outcome.signature));
-      progress.step();
-    };
-    std::vector<std::uint64_t> of_round;
-    for (std::int64_t i = 0; i < count; ++i) of_round.push_back(seeds.at(made + i));
-    Branches branches = branches_for(std::move(of_round), rule);
-    if (pool_.run_until_interrupted(branches, work, done).interrupted) return false;
+  const std::int64_t jobs = jobs_of(options_.pool.jobs);
+  std::vector<Planned> round;
+  for (std::int64_t made = 0;;) {
+    const std::int64_t size =
+        std::clamp(made / 4 / kGroup * kGroup, first_runs_per_job_ * jobs, kRunsPerJobMax * jobs);
+    for (const std::int64_t end = made + std::min(size, rule.runs_left(made)); made < end; ++made)
+      round.push_back({seeds.at(made), (made + 1) % kRepeatEvery == 0});
+    if (round.empty()) return true;
+    const auto finished = make_round(std::exchange(round, {}), rule, progress, take);
+    if (!finished) return false;
+    for (ExploredRun& run : derive(*finished, rule.runs_left(made) > 0))
+      round.push_back({.seed = run.drawn.trial.seed, .derived = std::move(run)});
   }
-  return true;
 }
 
 std::optional<scenarios::Shrunk> TracedSearch::shrink(const ExploredRun& run,
@@ -113,7 +137,7 @@ std::string TracedSearch::cost_lines(const ExplorationReport& report) const {
   const std::string given = draw(1).trial.scenario.at("/start_seed");
   return fmt::format("starts        {}\ntime          {} virtual, in {} of CPU time\n",
                      given.empty()
-                         ? "one for every four seeds, which share all that precedes the faults"
+                         ? "up to four seeds share all that precedes the faults"
                          : "all runs have the start of seed " + given,
                      reports::duration_text(report.virtual_time().count_ns()),
                      reports::duration_text(report.cpu_time().count_ns()));

@@ -62,8 +62,11 @@ nlohmann::json json_of(const faults::Trigger& trigger) {
   const char* const key = aimed ? aimed->key() : "crash_point";
   const std::string name = aimed ? aimed->name : point_name(point);
   if (aimed && aimed->kind == faults::ProgramPoint::Kind::effect) return {{key, point.occurrence}};
-  if (point.one_in > 0) return {{key, name}, {"one_in", point.one_in}};
-  return {{key, name}, {"occurrence", point.occurrence}};
+  nlohmann::json json = {{key, name}};
+  json[point.one_in > 0 ? "one_in" : "occurrence"] =
+      point.one_in > 0 ? point.one_in : point.occurrence;
+  if (point.incarnation > 0) json["incarnation"] = point.incarnation;
+  return json;
 }
 
 void print_separation(const faults::Fault& fault, nlohmann::json& json) {

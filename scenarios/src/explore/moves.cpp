@@ -61,6 +61,11 @@ std::vector<faults::Trigger> plainer_than(const faults::Trigger& when) {
   std::vector<faults::Trigger> triggers;
   add_earlier_occurrences<faults::AtEvent>(when, triggers);
   add_earlier_occurrences<faults::AtCrashPoint>(when, triggers);
+  const auto* const point = std::get_if<faults::AtCrashPoint>(&when);
+  if (point != nullptr && point->incarnation > 1) {
+    std::get<faults::AtCrashPoint>(triggers.emplace_back(when)).incarnation =
+        point->incarnation == 2 ? 0 : point->incarnation - 1;
+  }
   const auto* const at = std::get_if<AtTime>(&when);
   if (at == nullptr) return triggers;
   for (const Duration time : plainer_than(at->since_armed)) triggers.emplace_back(AtTime{time});

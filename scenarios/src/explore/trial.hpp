@@ -52,6 +52,7 @@ struct Outcome {
   std::map<std::string, std::string> platform = {};
   std::string symptom = {};
   std::vector<std::string> finding = {};
+  std::string details = {};  // Only the search that has made the run can read these bytes.
 
   // An inconclusive run has neither failed nor passed.
   bool failed() const {

@@ -211,11 +211,13 @@ void read_trigger(const JsonAt& when, const Drill& drill, const std::vector<Faul
     const std::uint64_t occurrence = read_occurrence(when);
     fault.when = faults::AtEvent{read_event(when.at("event")), occurrence, read_one_in(when)};
   } else if (when.has("crash_point")) {
-    when.allow_only({"crash_point", "occurrence", "one_in"});
+    when.allow_only({"crash_point", "occurrence", "one_in", "incarnation"});
     const std::uint64_t occurrence = read_occurrence(when);
     faults::AtCrashPoint point = read_crash_point(when.at("crash_point"), drill);
     point.occurrence = occurrence;
     point.one_in = read_one_in(when);
+    constexpr std::int64_t kIncarnationMax = 1'000;
+    when.read("incarnation", point.incarnation, &JsonAt::count, 1, kIncarnationMax);
     fault.when = point;
   } else if (when.has("fact") || when.has("message")) {
     when.allow_only({when.has("fact") ? "fact" : "message", "occurrence", "one_in"});
@@ -287,6 +289,8 @@ void refuse_crash_point_without_broker(const JsonAt& json, const FaultSpec& faul
   const bool by_role = fault.on.by == faults::Selector::By::role;
   const BrokerSpec* const broker = by_role ? nullptr : find_broker(drill, fault.on.value);
   const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when);
+  if (at != nullptr && at->incarnation > 0 && broker == nullptr)
+    json.at("on").refuse(R"(must be the name of one broker, because "when" has an incarnation)");
   const auto owns_it = [at](const HaMode* mode) { return mode->owns_point(at->point); };
   if (at == nullptr || !at->own_name.empty() || std::ranges::any_of(ha_modes(), owns_it)) return;
   const std::vector<std::string> hosts = hosts_at_start(drill, fault.on);

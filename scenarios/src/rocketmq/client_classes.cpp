@@ -4,9 +4,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <filesystem>
 #include <fstream>
 #include <stdexcept>
+#include <utility>
 
 #include "faults/on_linux/child_process.hpp"
 #include "scenarios/src/drill/digest.hpp"
@@ -16,8 +18,9 @@ namespace drydock::scenarios {
 namespace {
 
 bool is_needed(std::string_view source, const std::string& version, JavaPart part) {
-  if (part == JavaPart::launcher || source == "Launcher.java")
-    return part == JavaPart::launcher && source == "Launcher.java";
+  if (source == "Launcher.java") return part != JavaPart::client;
+  if (source.starts_with("Recover")) return part == JavaPart::recovery;
+  if (part != JavaPart::client) return false;
   if (source == "Client.java" || source == "Schedule.java") return true;
   if (source == "PopConsumer.java" && version.starts_with("4.")) return false;
   return source.starts_with("Grpc") == is_grpc(version);
@@ -72,7 +75,8 @@ std::string client_classes_of(const RocketMqInstall& install, JavaPart part) {
   std::string inputs = fmt::format("{}\n{}\n{}\n", install.jdk.home + install.jdk.version,
                                    install.class_path, install.version);
   for (const EmbeddedBytes& source : java_client_sources()) inputs += source.content;
-  return fmt::format("{}/{}-{}", install.cache, part == JavaPart::client ? "client" : "launcher",
+  constexpr std::array kNames = {"client", "launcher", "recovery"};
+  return fmt::format("{}/{}-{}", install.cache, kNames.at(std::to_underlying(part)),
                      digest(inputs));
 }
 

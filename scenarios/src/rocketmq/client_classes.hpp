@@ -1,6 +1,7 @@
 // Compiles the Java code in the folder `java`, and keeps it in the cache.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "scenarios/src/rocketmq/java_command.hpp"
@@ -8,7 +9,7 @@
 
 namespace drydock::scenarios {
 
-enum class JavaPart : bool { client, launcher };
+enum class JavaPart : std::uint8_t { client, launcher, recovery };
 
 // Returns the directory of the classes. Its name depends on the source, the JDK and the jars.
 std::string client_classes_of(const RocketMqInstall& install, JavaPart part = JavaPart::client);

@@ -7,7 +7,8 @@ embedded_for_rocketmq = custom_target('embedded_for_rocketmq',
   input: [host_sockets, 'java/Client.java', 'java/Consumer.java',
     'java/FixedRoute.java', 'java/Grpc.java', 'java/GrpcConsumer.java', 'java/GrpcProducer.java',
     'java/Launcher.java', 'java/Listener.java', 'java/PopConsumer.java', 'java/Producer.java',
-    'java/Reader.java', 'java/Remoting.java', 'java/Schedule.java'],
+    'java/Reader.java', 'java/RecoveredStore.java', 'java/Recovery.java', 'java/Remoting.java',
+    'java/Schedule.java'],
   output: 'embedded_for_rocketmq.cpp')
 embedded_sources += embedded_for_rocketmq
 real_world_sources += files(

@@ -88,10 +88,12 @@ reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::
         return result.seed;
       });
     }
+    if (means.at_start) means.at_start(run);
     MonitorSampler sampler(run);
     while (run.advance() && !run.judging()) sampler.tick();
     while (run.advance()) {
     }
+    if (means.at_end) means.at_end(run);
     result = run.result();
     if (!experiment.servers && result.has_own_load()) result.monitoring = sampler.finish(result);
     run.audit(result);

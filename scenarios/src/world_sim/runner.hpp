@@ -30,6 +30,8 @@ reports::RunResult run_one(
     const Experiment& experiment, const Cell& cell, std::uint64_t seed, Verification verification,
     const FurtherRuns& further = [](int) {});
 
+class SimRun;
+
 struct RunMeans {
   Verification verification = Verification::none;
   FurtherRuns further = [](int) {};
@@ -37,6 +39,10 @@ struct RunMeans {
   // If it is set, it is called at the end of the beginning, where it can take a snapshot. The run
   // then continues as it says, which must fit the same beginning.
   std::function<Continuation()> branch = nullptr;
+  // If they are set, they are called before the first event, and when the messages have been read
+  // back. They must not change the run.
+  std::function<void(SimRun&)> at_start = nullptr;
+  std::function<void(SimRun&)> at_end = nullptr;
 };
 reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
                            const RunMeans& means);

@@ -62,6 +62,8 @@ class JarServers final : public DrillNodes {
     }
   }
 
+  void set_witness(BrokerWitness& witness) { run_.witness = &witness; }
+
  private:
   // The archive of `jars` lists the classes that a run of `servers` with this client has loaded.
   void add_archive(const RocketMqInstall& servers, const std::string& grpc_client,
@@ -95,6 +97,10 @@ void list_inputs(const RocketMqInstall& install, std::vector<std::string>& input
 }
 
 }  // namespace
+
+void set_witness(OtherServers& servers, BrokerWitness& witness) {
+  dynamic_cast<JarServers&>(servers).set_witness(witness);
+}
 
 void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall> installs,
               std::string logs) {

@@ -4,6 +4,7 @@
 //   jar_support    which drills can run, and what their reports must say
 //   traced_run     one incarnation of a server (traced_server) or of a client (traced_client)
 //   traced_jvm     its command line, and the real files that it sees
+//   broker_witness the starts and file calls of the brokers, for a sweep
 //   class_archive  the parsed classes, with which a JVM starts faster
 #pragma once
 

@@ -74,6 +74,21 @@ void add_server(const RocketMqInstall& install, const ProgramSpec& spec, const S
   std::ranges::move(words, std::back_inserter(jvm.arguments));
 }
 
+void add_recovery(const RocketMqInstall& install, const ProgramSpec& broker,
+                  sim::traced::Options& jvm) {
+  if (!std::filesystem::exists(client_classes_of(install, JavaPart::recovery)))
+    prepare_rocketmq(install, ScratchDirectory(), JavaPart::recovery);
+  jvm.interactive = true;
+  add_classes(install, JavaPart::recovery, jvm);
+  std::ranges::move(server_options(install, broker, Watched::by_tracer),
+                    std::back_inserter(jvm.arguments));
+  for (const char* const prefix : {"", "rmq."})
+    jvm.arguments.push_back(fmt::format("-D{}logback.configurationFile={}/conf/logback_broker.xml",
+                                        prefix, kShownHome));
+  if (needs_launcher(install)) jvm.arguments.emplace_back("drydock.Launcher");
+  jvm.arguments.emplace_back("drydock.Recovery");
+}
+
 void prepare_launcher(const RocketMqInstall& install) {
   if (needs_launcher(install) &&
       !std::filesystem::exists(client_classes_of(install, JavaPart::launcher)))

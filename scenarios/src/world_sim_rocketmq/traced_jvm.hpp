@@ -19,6 +19,10 @@ sim::traced::Options traced_jvm(const RocketMqInstall& install, const std::strin
 // Makes the JVM run a server.
 void add_server(const RocketMqInstall& install, const ProgramSpec& spec, const ServerConf& conf,
                 sim::traced::Options& jvm);
+// Makes it run Recovery.java, with the options of a broker. Compiles that, unless it is in the
+// cache. Throws InputError.
+void add_recovery(const RocketMqInstall& install, const ProgramSpec& broker,
+                  sim::traced::Options& jvm);
 // Compiles what add_server needs, unless it is in the cache. Throws InputError.
 void prepare_launcher(const RocketMqInstall& install);
 // Gives a server the files of ACL 1, with the drill's account.

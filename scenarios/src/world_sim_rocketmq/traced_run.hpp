@@ -4,6 +4,7 @@
 #include "scenarios/src/rocketmq/machine_faults.hpp"
 #include "scenarios/src/rocketmq/server_events.hpp"
 #include "scenarios/src/traced/drill_node.hpp"
+#include "scenarios/src/world_sim_rocketmq/broker_witness.hpp"
 
 namespace drydock::scenarios {
 
@@ -21,6 +22,7 @@ struct TracedRun {
   std::vector<std::string>* class_lines = nullptr;
   const RocketMqInstall* listed = nullptr;
   std::map<std::string, std::int64_t> first_request_ns = {};  // By the name of a proxy.
+  BrokerWitness* witness = nullptr;
 };
 
 class RocketMqNode : public DrillNode {

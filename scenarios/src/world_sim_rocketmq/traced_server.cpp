@@ -55,6 +55,8 @@ class TracedServer final : RocketMqNode, ServerWatcher {
     note("the JVM starts with RocketMQ " + install_.version);
     if (events_.is_broker()) begin_broker();
     sim::traced::Options command = jvm(has_timer_wheel(conf));
+    if (is_witnessed())
+      run_.witness->starts({spec_, install_, command, conf.own, has_timer_wheel(conf)});
     if (events_.is_broker() && !is_mounted("/tmp"))
       command.arguments.push_back("-Djava.io.tmpdir=" + mount_point_of_store());
     add_server(install_, spec_, conf, command);
@@ -65,6 +67,8 @@ class TracedServer final : RocketMqNode, ServerWatcher {
   }
 
  private:
+  bool is_witnessed() const { return run_.witness != nullptr && events_.is_broker(); }
+
   bool has_timer_wheel(const ServerConf& conf) const {
     if (!events_.is_broker()) return false;
     const Drill& drill = drill_of(run_.group.experiment, run_.group.cell);
@@ -146,6 +150,10 @@ class TracedServer final : RocketMqNode, ServerWatcher {
     });
   }
 
+  Task<void> enter_file_call(const char* point, std::string_view path) override {
+    if (point != nullptr && is_witnessed()) run_.witness->calls_file(spec_.node, point, path);
+    return DrillNode::enter_file_call(point, path);
+  }
   Task<Result<void>> write(sim::KernelFile& file, Worker& worker, std::int64_t offset,
                            SharedBytes bytes) override {
     const Result<void> written = co_await file.write_at(worker, offset, std::move(bytes));

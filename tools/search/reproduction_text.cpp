@@ -1,0 +1,123 @@
+// Renders the part of finding.txt that a report to RocketMQ needs.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <ranges>
+
+#include "engine/config/redaction.hpp"
+#include "faults/plan/file_points.hpp"
+#include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/rocketmq/broker_settings.hpp"
+#include "scenarios/src/world_sim/host_disk.hpp"
+#include "tools/search/findings.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using TextLines = std::vector<std::string>;
+
+constexpr auto kExpectedBySymptom = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"not-in-log", "The CommitLog keeps each acknowledged message that the settings protect."},
+    {"not-in-queue", "A consumer can pull each message that the CommitLog has."},
+    {"failed-start", "The broker starts again without an operator's help."},
+    {"corruption", "Each ConsumeQueue entry leads to its own record, and that record is intact."},
+    {"stalled-replica", "Each replica catches up with its master after the faults."},
+    {"diverged-replica", "Each replica has the same records as its master."},
+    {"delayed-lost", "Each acknowledged delayed message reaches its topic."},
+    {"timed-lost", "Each acknowledged timed message reaches its topic."},
+    {"transactional-lost", "Each committed transactional message reaches its topic."},
+    {"delivered-gone", "A message that a consumer has received stays in the store."},
+    {"delivery-skipped", "A consumer group receives each acknowledged message."},
+    {"index-missed", "A query by key finds each stored message."},
+});
+
+void add_settings(const scenarios::Experiment& experiment, TextLines& text) {
+  const scenarios::Cell& cell = experiment.cells.front();
+  const scenarios::Drill& drill = drill_of(experiment, cell);
+  for (const scenarios::BrokerSpec& broker : drill.brokers) {
+    const scenarios::DiskSpec* const disk = disk_of(drill, broker.host);
+    text.push_back(fmt::format("  {} starts as a {} on {}, with {}{}.", broker.name, broker.role,
+                               broker.host, file_system_of(drill, broker.host),
+                               disk == nullptr || disk->profile.contains('\n')
+                                   ? ""
+                                   : " on a disk of the profile " + disk->profile));
+    const BrokerConfiguration& own = cell.brokers.at(&broker - drill.brokers.data());
+    scenarios::ConfValues values = values_as_written(experiment, cell, broker.name);
+    if (own.store.dledger) values["enableDLegerCommitLog"] = "true";
+    if (own.ha.controller_mode) values["enableControllerMode"] = "true";
+    for (const auto& [key, value] : values) text.push_back(fmt::format("    {}={}", shown_key(key, value), shown_value(key, value)));
+  }
+}
+
+std::string load_step(const scenarios::ProducerSpec& producer) {
+  const std::string kind = producer.transaction       ? "transactional "
+                           : producer.delay           ? "timed "
+                           : producer.delay_level > 0 ? "delayed "
+                                                      : "";
+  return fmt::format("Send {}messages of {} bytes to the {} queues of the topic {}, {}.", kind,
+                     producer.body_bytes, producer.queues, producer.topic,
+                     producer.rate_per_second > 0
+                         ? fmt::format("{} a second", producer.rate_per_second)
+                         : "as fast as possible");
+}
+
+std::string fault_step(const scenarios::FaultSpec& spec, const reports::FaultFact& fault) {
+  std::string step = fmt::format("At {:.3f} s, cause {} on {}",
+                                 static_cast<double>(fault.began_ns) / 1e9, fault.what(), fault.target);
+  const auto* const at = std::get_if<faults::AtCrashPoint>(&spec.when);
+  if (at != nullptr && at->one_in == 0) {
+    step += fmt::format(", at occurrence {} of {}", at->occurrence, point_name(*at));
+    if (at->incarnation > 1) step += fmt::format(" after restart {}", at->incarnation - 1);
+  }
+  if (fault.ended_ns > fault.began_ns)
+    step += fmt::format(", until {:.3f} s", static_cast<double>(fault.ended_ns) / 1e9);
+  if (!spec.parameters.first.empty())
+    step += ". Just before, the kernel has written some of its dirty data or metadata";
+  return step + ".";
+}
+
+void add_steps(const scenarios::Experiment& experiment, const reports::RunResult& run,
+               TextLines& text) {
+  const scenarios::Cell& cell = experiment.cells.front();
+  const scenarios::Drill& drill = drill_of(experiment, cell);
+  TextLines steps = {"Start the servers with empty stores. The times below count from now."};
+  std::ranges::transform(drill.producers, std::back_inserter(steps), load_step);
+  for (const scenarios::ConsumerSpec& consumer : drill.consumers)
+    steps.push_back(fmt::format("Run the consumer {} on the topic {}.", consumer.name, consumer.topic));
+  std::multimap<std::int64_t, std::string> by_time;
+  for (const auto& [spec, fault] : std::views::zip(cell.faults, run.faults)) {
+    if (fault.began_ns >= 0) by_time.emplace(fault.began_ns, fault_step(spec, fault));
+  }
+  steps.append_range(by_time | std::views::values);
+  steps.emplace_back("Start each crashed server again, stop the load, and read all queues.");
+  for (const auto& [index, step] : std::views::enumerate(steps))
+    text.push_back(fmt::format("  {}. {}", index + 1, step));
+}
+
+}  // namespace
+
+std::vector<std::string> reproduction_text(const scenarios::Experiment& experiment,
+                                           const reports::RunResult& run,
+                                           const std::vector<JarFinding>& findings) {
+  const bool is_own = experiment.facts.jars.value_or(reports::JarFacts()).own_build;
+  const auto jdk = run.platform.find("JDK");
+  TextLines text = {"Release",
+                    fmt::format("  RocketMQ {}{} on JDK {}, with a simulated Linux kernel and disks",
+                                experiment.facts.rocketmq, is_own ? " (your own build)" : "",
+                                jdk == run.platform.end() ? "unknown" : jdk->second),
+                    "", "Settings, without names, addresses and paths (drill.json has the whole cluster)"};
+  add_settings(experiment, text);
+  text.insert(text.end(), {"", "Steps (drydock replay repro.json repeats them exactly)"});
+  add_steps(experiment, run, text);
+  text.insert(text.end(), {"", "Expected result"});
+  for (const JarFinding& finding : findings) {
+    const auto row = std::ranges::find(kExpectedBySymptom, finding.symptom,
+                                       [](const auto& each) { return each.first; });
+    text.push_back(row == kExpectedBySymptom.end()
+                       ? fmt::format("  The run has no symptom {}.", finding.symptom)
+                       : fmt::format("  {}", row->second));
+  }
+  return text;
+}
+
+}  // namespace drydock::cli

@@ -1,0 +1,142 @@
+#include "tools/search/sweep_guide.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <bit>
+#include <ranges>
+
+#include "reports/record/numbers.hpp"
+#include "reports/render/layout.hpp"
+#include "tools/batch/packing.hpp"
+#include "tools/search/jar_plans.hpp"
+#include "tools/support/terminal.hpp"
+
+namespace drydock::cli {
+namespace {
+
+// docs/reference/jar-search.md lists these features of the table `coverage`.
+constexpr const char* kSweptRuns = "sweep runs";
+constexpr const char* kSweptCalls = "sweep calls";
+constexpr const char* kTakenStates = "sweep states";
+constexpr const char* kRecoveredStates = "sweep recovered";
+constexpr const char* kRepeatedStates = "sweep repeated";
+constexpr const char* kUnrepeatedStates = "sweep not repeated";
+constexpr const char* kUnsweptCrashes = "crashes in runs without a sweep";
+constexpr std::string_view kSuspiciousStates = "sweep suspicious: ";
+constexpr std::string_view kIncompleteSweep = "sweep incomplete: ";
+
+// A kind can have several causes, so it is tried again from time to time: at each doubling of its
+// count until it has repeated, and then at every third one.
+bool is_due(std::uint64_t sweeps, bool has_repeated) {
+  return std::has_single_bit(sweeps) && (!has_repeated || std::countr_zero(sweeps) % 3 == 0);
+}
+
+// Each of them makes a store recover, unless it hits another process than a broker.
+std::int64_t crashes_in(const ExploredRun& run) {
+  using enum faults::FaultKind;
+  constexpr std::array kCrashes = {process_kill, host_power_loss, host_panic, operator_restart};
+  std::int64_t crashes = 0;
+  for (const auto& [fault, began_ns] :
+       std::views::zip(run.drawn.trial.plan.faults, run.outcome.faults_began_ns))
+    crashes += began_ns >= 0 && std::ranges::contains(kCrashes, fault.kind) ? 1 : 0;
+  return crashes;
+}
+
+}  // namespace
+
+bool SweepGuide::is_swept(const ExploredRun& run) const {
+  return is_swept_seed(run.drawn.trial.seed) && !repetitions_.contains(id_of(run));
+}
+
+std::string SweepGuide::sweep_of(const ExploredRun& run,
+                                 const std::function<void(const scenarios::RunMeans&)>& make_run,
+                                 const GuaranteesOf& guarantees_of) const {
+  // The states before the last crash of a derived run belong to the sweep that has led to it.
+  const std::size_t faults_before = run.derived == 0 ? 0 : run.drawn.trial.plan.faults.size();
+  return packed(sweep(make_run, guarantees_of, line_shapes_, faults_before));
+}
+
+void SweepGuide::count(const ExploredRun& run, SearchWorld::Coverage& counts) const {
+  if (repetitions_.contains(id_of(run))) {
+    const bool repeats = run.outcome.failed() && run.outcome.verdict != reports::Verdict::harness;
+    ++counts[repeats ? kRepeatedStates : kUnrepeatedStates];
+  }
+  if (!is_swept_seed(run.drawn.trial.seed)) counts[kUnsweptCrashes] += crashes_in(run);
+  if (run.outcome.details.empty()) return;
+  const auto result = unpacked<SweepResult>(run.outcome.details);
+  ++counts[kSweptRuns];
+  counts[kSweptCalls] += result.calls;
+  counts[kTakenStates] += result.states;
+  counts[kRecoveredStates] += result.recovered;
+  for (const auto& [symptom, states] : result.suspicious)
+    counts[std::string(kSuspiciousStates) + symptom] += states;
+  if (!result.obstacle.empty()) ++counts[std::string(kIncompleteSweep) + result.obstacle];
+}
+
+ExploredRun SweepGuide::derived_from(const ExploredRun& run, faults::Plan plan) {
+  ExploredRun derived{run.drawn, {}, false, ++derived_runs_[run.drawn.trial.seed]};
+  derived.drawn.trial.plan = std::move(plan);
+  return derived;
+}
+
+std::vector<ExploredRun> SweepGuide::derive(std::span<const ExploredRun> round,
+                                            bool search_continues) {
+  std::vector<ExploredRun> runs;
+  for (const ExploredRun& run : round) {
+    if (const auto repetition = repetitions_.find(id_of(run)); repetition != repetitions_.end())
+      kinds_[repetition->second].has_repeated |= run.outcome.failed();
+    if (run.outcome.details.empty()) continue;
+    auto result = unpacked<SweepResult>(run.outcome.details);
+    line_shapes_.merge(result.new_line_shapes);
+    for (SweptState& example : result.examples) {
+      const std::string name = run.drawn.drill + " " + example.kind;
+      Kind& kind = kinds_[name];
+      if (::getenv("SWEEP_KINDS")) fmt::print(stderr, "seed {} kind {}\n", run.drawn.trial.seed, name);
+      if (!is_due(++kind.sweeps, kind.has_repeated)) continue;
+      repetitions_[id_of(runs.emplace_back(derived_from(run, std::move(example.plan))))] = name;
+    }
+    if (result.most_unusual && run.derived == 0 && search_continues)
+      runs.push_back(derived_from(run, std::move(result.most_unusual->plan)));
+  }
+  return runs;
+}
+
+std::string sweep_summary(const SearchWorld::Coverage& counts, Duration cpu) {
+  using reports::count_text;
+  using reports::counted;
+  const auto count = [&counts](const char* feature) {
+    return counts.contains(feature) ? counts.at(feature) : 0;
+  };
+  const auto line = [](const char* label, const std::string& text) {
+    return reports::paragraph(label, printable(text), 14, terminal_width());
+  };
+  if (count(kSweptRuns) == 0) return "";
+  const std::int64_t per_hour =
+      count(kRecoveredStates) * 3'600'000 / std::max<std::int64_t>(cpu.count_ms(), 1);
+  std::string text = line(
+      "sweeps", fmt::format("{} with {} gave {}; {} were recovered, which is {} per CPU hour of the search",
+                            counted(count(kSweptRuns), "run"), counted(count(kSweptCalls), "file call"),
+                            counted(count(kTakenStates), "different crash state"),
+                            count_text(count(kRecoveredStates)), count_text(per_hour)));
+  std::vector<std::string> symptoms;
+  for (const auto& [feature, states] : counts) {
+    if (feature.starts_with(kSuspiciousStates))
+      symptoms.push_back(feature.substr(kSuspiciousStates.size()) + " " + count_text(states));
+  }
+  if (!symptoms.empty()) {
+    text += line("suspicious",
+                 fmt::format("{}; of the examples that were run again with a newly started "
+                             "broker, {} failed and {} did not repeat",
+                             fmt::join(symptoms, ", "), count(kRepeatedStates),
+                             count(kUnrepeatedStates)));
+  }
+  for (const auto& [feature, runs] : counts) {
+    if (!feature.starts_with(kIncompleteSweep)) continue;
+    text += line("not swept", fmt::format("all or part of {}: {}", counted(runs, "run"),
+                                          feature.substr(kIncompleteSweep.size())));
+  }
+  return text;
+}
+
+}  // namespace drydock::cli

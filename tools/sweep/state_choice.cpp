@@ -1,0 +1,42 @@
+#include "tools/sweep/state_choice.hpp"
+
+#include <cstdint>
+
+namespace drydock::cli {
+
+StateChoice::StateChoice(const std::vector<std::vector<std::string>>& traits)
+    : is_chosen_(traits.size()) {
+  std::map<std::string, std::size_t> numbers;
+  for (const std::vector<std::string>& names : traits) {
+    std::vector<std::size_t>& own = traits_.emplace_back();
+    for (const std::string& name : names)
+      own.push_back(numbers.try_emplace(name, numbers.size()).first->second);
+  }
+  uses_.resize(numbers.size());
+}
+
+std::optional<std::size_t> StateChoice::next() {
+  constexpr std::int64_t kWorthOfUnused = 1 << 20;
+  std::optional<std::size_t> best;
+  std::int64_t best_worth = -1;
+  for (std::size_t state = 0; state < traits_.size(); ++state) {
+    if (is_chosen_[state]) continue;
+    std::int64_t worth = 0;
+    for (const std::size_t trait : traits_[state])
+      worth += kWorthOfUnused / (1 + uses_[trait]) / (1 + uses_[trait]);
+    if (worth <= best_worth) continue;
+    best = state;
+    best_worth = worth;
+  }
+  if (!best) return best;
+  latest_ = *best;
+  is_chosen_[latest_] = true;
+  for (const std::size_t trait : traits_[latest_]) ++uses_[trait];
+  return best;
+}
+
+void StateChoice::reward() {
+  for (const std::size_t trait : traits_.at(latest_)) uses_[trait] /= 2;
+}
+
+}  // namespace drydock::cli

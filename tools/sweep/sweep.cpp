@@ -1,0 +1,160 @@
+#include "tools/sweep/sweep.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <ranges>
+
+#include "tools/batch/runs.hpp"
+#include "tools/sweep/crash_states.hpp"
+#include "tools/sweep/line_shape.hpp"
+#include "tools/sweep/state_choice.hpp"
+#include "tools/sweep/warm_recovery.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using faults::FaultKind;
+
+// The recoveries of a sweep take about as long as its run and the start of its JVM. The timer
+// wheel makes each of them several times as slow.
+constexpr std::int64_t kRecoveriesMax = 150;
+constexpr std::int64_t kRecoveriesWithTimerWheelMax = 40;
+
+// Returns the kind of the crash before the plan's last one, or an empty text.
+std::string_view earlier_crash_in(const faults::Plan& plan) {
+  const faults::Fault& last = plan.faults.back();
+  if (std::get<faults::AtCrashPoint>(last.when).incarnation == 0) return "";
+  const auto has = [&](FaultKind kind) {
+    return std::ranges::contains(plan.faults | std::views::take(plan.faults.size() - 1), kind,
+                                 &faults::Fault::kind);
+  };
+  return has(FaultKind::host_power_loss) || has(FaultKind::host_panic) ? "power loss" : "kill";
+}
+
+class Sweep {
+ public:
+  Sweep(const CrashStates& taken, const GuaranteesOf& guarantees_of,
+        const std::set<std::string>& known_line_shapes, SweepResult& result)
+      : taken_(taken), guarantees_of_(guarantees_of), known_(known_line_shapes), result_(result) {}
+
+  void run() {
+    const CrashState& healthy = healthiest();
+    WarmRecovery recovery(present(taken_.recovery_jvm), taken_.contents, input_for(healthy));
+    known_.insert_range(recovery.first().line_shapes);
+    if (::getenv("SWEEP_STATS")) fmt::print(stderr, "warm at {} ms: {} {}\n", own_cpu_used().count_ms(), recovery.first().symptom, recovery.first().text);
+    StateChoice choice(traits());
+    const std::int64_t most = ::getenv("SWEEP_MAX") ? atoi(::getenv("SWEEP_MAX")) :
+        taken_.has_timer_wheel ? kRecoveriesWithTimerWheelMax : kRecoveriesMax;
+    for (; result_.recovered < most; ++result_.recovered) {
+      const std::optional<std::size_t> index = choice.next();
+      if (!index) break;
+      const CrashState& state = taken_.states[*index];
+      const Recovered recovered = recovery.recover(input_for(state));
+      if (::getenv("SWEEP_STATS")) fmt::print(stderr, "{} ms: {} {} #{} {}: {} {}\n", own_cpu_used().count_ms(), name_of(state.crash), taken_.calls[state.call].situation, taken_.calls[state.call].point.occurrence, state.first.size(), recovered.symptom, recovered.text);
+      if (take(state, recovered)) choice.reward();
+    }
+    for (auto& [kind, plan] : examples_) result_.examples.push_back({kind, std::move(plan)});
+  }
+
+ private:
+  // Returns the last state after a kill at a sync, in the first incarnation that has any states.
+  const CrashState& healthiest() const {
+    const CrashState* best = &taken_.states.front();
+    for (const CrashState& state : taken_.states) {
+      const CallMoment& call = taken_.calls[state.call];
+      if (state.crash == FaultKind::process_kill && call.conf == taken_.calls[best->call].conf &&
+          call.point.own_name.text().starts_with("file.sync"))
+        best = &state;
+    }
+    return *best;
+  }
+
+  std::vector<std::vector<std::string>> traits() const {
+    std::vector<std::vector<std::string>> all;
+    for (const CrashState& state : taken_.states) {
+      const CallMoment& call = taken_.calls[state.call];
+      std::vector<std::string>& traits = all.emplace_back(state.flaws);
+      traits.push_back(fmt::format("{} {}", call.conf, fmt::join(state.flaws, ",")));
+      traits.push_back(fmt::format("{} {}", call.situation, name_of(state.crash)));
+      traits.push_back(fmt::format("{} second {}", call.conf, call.time_ns / 1'000'000'000));
+    }
+    return all;
+  }
+
+  RecoveryInput input_for(const CrashState& state) const {
+    const CallMoment& call = taken_.calls[state.call];
+    const Guarantees guarantees = guarantees_of_(taken_.plan_for(state));
+    std::string messages;
+    for (const reports::SendRecord& send : taken_.history.sends) {
+      if (send.invoked_ns > call.time_ns) break;
+      if (send.physical_offset < 0) continue;
+      const reports::AttemptRecord* const acked = reports::History::acked_attempt(send);
+      const bool is_owed = guarantees.keeps_acked && acked != nullptr &&
+                           std::cmp_equal(acked->broker, call.broker) &&
+                           send.completed_ns < call.time_ns;
+      const bool was_seen = guarantees.keeps_delivered && call.delivered.contains(send.key);
+      const char* const reason = is_owed ? " acked" : was_seen ? " delivered" : "";
+      messages += fmt::format("{} {}{}\n", send.key, send.physical_offset, reason);
+    }
+    return {state.image, taken_.confs[call.conf], std::move(messages),
+            call.wall_ns + CrashStates::kDowntime.count_ns()};
+  }
+
+  // Returns true if the recovery has logged a new kind of line.
+  bool take(const CrashState& state, const Recovered& recovered) {
+    std::size_t news = 0;
+    for (const std::string& shape : recovered.line_shapes) {
+      if (!known_.insert(shape).second) continue;
+      result_.new_line_shapes.insert(shape);
+      ++news;
+    }
+    faults::Plan plan = taken_.plan_for(state);
+    if (recovered.symptom.empty()) {
+      if (news > most_news_) result_.most_unusual = {"", std::move(plan)};
+      most_news_ = std::max(most_news_, news);
+      return news > 0;
+    }
+    ++result_.suspicious[recovered.symptom];
+    const std::string kind = fmt::format("{} {} {} {}", recovered.symptom, line_shape(recovered.text),
+                                         earlier_crash_in(plan), name_of(state.crash));
+    faults::Plan& example = examples_[kind];
+    if (example.faults.empty() || plan.faults.size() < example.faults.size())
+      example = std::move(plan);
+    return news > 0;
+  }
+
+  const CrashStates& taken_;
+  const GuaranteesOf& guarantees_of_;
+  std::set<std::string> known_;
+  SweepResult& result_;
+  std::map<std::string, faults::Plan> examples_;  // By their kind.
+  std::size_t most_news_ = 0;
+};
+
+}  // namespace
+
+SweepResult sweep(const std::function<void(const scenarios::RunMeans&)>& make_run,
+                  const GuaranteesOf& guarantees_of, const std::set<std::string>& known_line_shapes,
+                  std::size_t faults_before) {
+  const Duration before = own_cpu_used();
+  CrashStates taken([&](const faults::Plan& plan) {
+    return plan.faults.size() > faults_before && guarantees_of(plan).applies;
+  });
+  make_run({.at_start = std::bind_front(&CrashStates::begin, &taken),
+            .at_end = [&taken](scenarios::SimRun& /*run*/) { taken.end(); }});
+  SweepResult result;
+  result.calls = taken.calls_seen;
+  result.states = std::ssize(taken.states);
+  result.obstacle = taken.obstacle;
+  if (::getenv("SWEEP_STATS")) fmt::print(stderr, "run {} ms, {} calls, {} taken, {} states\n", (own_cpu_used() - before).count_ms(), taken.calls_seen, taken.calls.size(), taken.states.size());
+  try {
+    if (!taken.states.empty() && !taken.history.sends.empty())
+      Sweep(taken, guarantees_of, known_line_shapes, result).run();
+  } catch (const std::runtime_error& error) {
+    result.obstacle = error.what();
+  }
+  return result;
+}
+
+}  // namespace drydock::cli
