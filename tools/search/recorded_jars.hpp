@@ -30,7 +30,7 @@ using FindingRank = std::function<int(const JarFinding&)>;
 scenarios::Outcome run_on_jars(const scenarios::Experiment& experiment, std::uint64_t seed,
                                const FindingRank& rank, LogLines& log,
                                const scenarios::FurtherRuns& began = nullptr);
-// Returns the same for a run that has been made.
+// Returns the same for a run that has been made. Each finding adds the feature "symptom NAME".
 scenarios::Outcome outcome_on_jars(const scenarios::Experiment& experiment,
                                    const reports::RunResult& run, const FindingRank& rank,
                                    const LogLines& log);

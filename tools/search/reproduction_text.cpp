@@ -71,8 +71,6 @@ std::string fault_step(const scenarios::FaultSpec& spec, const reports::FaultFac
   }
   if (fault.ended_ns > fault.began_ns)
     step += fmt::format(", until {:.3f} s", static_cast<double>(fault.ended_ns) / 1e9);
-  if (!spec.parameters.first.empty())
-    step += ". Just before, the kernel has written some of its dirty data or metadata";
   return step + ".";
 }
 

@@ -32,6 +32,22 @@ bool is_due(std::uint64_t sweeps, bool has_repeated) {
   return std::has_single_bit(sweeps) && (!has_repeated || std::countr_zero(sweeps) % 3 == 0);
 }
 
+// Returns true if the run has the symptom of this kind of state, or one that describes the same harm
+// as clients see it. Many runs with a crash fail for another reason too.
+bool repeats(const std::string& kind, const scenarios::Outcome& outcome) {
+  using Symptoms = std::set<std::string>;
+  const std::array families = {
+      Symptoms{"not-in-log", "not-in-queue", "corruption", "stalled-replica", "diverged-replica"},
+      Symptoms{"delivered-gone", "delivery-skipped", "delivered-out-of-order"}};
+  Symptoms wanted = {kind.substr(0, kind.find(' '))};
+  for (const Symptoms& family : families) {
+    if (family.contains(*wanted.begin())) wanted = family;
+  }
+  return std::ranges::any_of(wanted, [&outcome](const std::string& symptom) {
+    return std::ranges::contains(outcome.features, "symptom " + symptom);
+  });
+}
+
 // Each of them makes a store recover, unless it hits another process than a broker.
 std::int64_t crashes_in(const ExploredRun& run) {
   using enum faults::FaultKind;
@@ -58,10 +74,8 @@ std::string SweepGuide::sweep_of(const ExploredRun& run,
 }
 
 void SweepGuide::count(const ExploredRun& run, SearchWorld::Coverage& counts) const {
-  if (repetitions_.contains(id_of(run))) {
-    const bool repeats = run.outcome.failed() && run.outcome.verdict != reports::Verdict::harness;
-    ++counts[repeats ? kRepeatedStates : kUnrepeatedStates];
-  }
+  if (const auto repetition = repetitions_.find(id_of(run)); repetition != repetitions_.end())
+    ++counts[repeats(repetition->second, run.outcome) ? kRepeatedStates : kUnrepeatedStates];
   if (!is_swept_seed(run.drawn.trial.seed)) counts[kUnsweptCrashes] += crashes_in(run);
   if (run.outcome.details.empty()) return;
   const auto result = unpacked<SweepResult>(run.outcome.details);
@@ -85,12 +99,12 @@ std::vector<ExploredRun> SweepGuide::derive(std::span<const ExploredRun> round,
   std::vector<ExploredRun> runs;
   for (const ExploredRun& run : round) {
     if (const auto repetition = repetitions_.find(id_of(run)); repetition != repetitions_.end())
-      kinds_[repetition->second].has_repeated |= run.outcome.failed();
+      kinds_[repetition->second].has_repeated |= repeats(repetition->second, run.outcome);
     if (run.outcome.details.empty()) continue;
     auto result = unpacked<SweepResult>(run.outcome.details);
     line_shapes_.merge(result.new_line_shapes);
     for (SweptState& example : result.examples) {
-      const std::string name = run.drawn.drill + " " + example.kind;
+      const std::string name = example.kind + " " + run.drawn.drill;
       Kind& kind = kinds_[name];
       if (::getenv("SWEEP_KINDS")) fmt::print(stderr, "seed {} kind {}\n", run.drawn.trial.seed, name);
       if (!is_due(++kind.sweeps, kind.has_repeated)) continue;
@@ -127,7 +141,7 @@ std::string sweep_summary(const SearchWorld::Coverage& counts, Duration cpu) {
   if (!symptoms.empty()) {
     text += line("suspicious",
                  fmt::format("{}; of the examples that were run again with a newly started "
-                             "broker, {} failed and {} did not repeat",
+                             "broker, {} repeated and {} did not",
                              fmt::join(symptoms, ", "), count(kRepeatedStates),
                              count(kUnrepeatedStates)));
   }

@@ -21,6 +21,9 @@ using faults::FaultKind;
 constexpr std::int64_t kRecoveriesMax = 150;
 constexpr std::int64_t kRecoveriesWithTimerWheelMax = 40;
 
+// This is a usual time for a start. The delayed messages of the generated loads are due by then.
+constexpr Duration kRestartTime = Duration::s(8);
+
 // Returns the kind of the crash before the plan's last one, or an empty text.
 std::string_view earlier_crash_in(const faults::Plan& plan) {
   const faults::Fault& last = plan.faults.back();
@@ -98,7 +101,7 @@ class Sweep {
       messages += fmt::format("{} {}{}\n", send.key, send.physical_offset, reason);
     }
     return {state.image, taken_.confs[call.conf], std::move(messages),
-            call.wall_ns + CrashStates::kDowntime.count_ns()};
+            call.wall_ns + (CrashStates::kDowntime + kRestartTime).count_ns()};
   }
 
   // Returns true if the recovery has logged a new kind of line.

@@ -20,8 +20,8 @@
 namespace drydock::cli {
 namespace {
 
-// The first recovery loads the classes, and the second one compiles the loops.
-constexpr int kWarmRecoveries = 2;
+// The first recovery loads the classes, and the others compile the loops.
+constexpr int kWarmRecoveries = 4;
 // A recovery that exceeds one of these does not end.
 constexpr Duration kRecoveryTimeMax = Duration::s(60);
 constexpr std::uint64_t kRecoveryEventsMax = 400'000;

@@ -133,7 +133,8 @@ void FailureLine::remember(const std::string& line) {
   // MappedFileQueue only warns of a file of the wrong size, although the start then fails.
   const bool fatal = line.starts_with("WARN ") && line.contains(" length not matched ");
   if (line.size() < 2 || (!fatal && std::ranges::any_of(kHarmless, begins_line))) return;
-  if (names_exception(first_message_)) return;
+  // From JDK 24 on, the JVM calls it an error that it uses only a part of the class archive.
+  if (line.contains("][error][cds]") || names_exception(first_message_)) return;
   if (fatal || line.starts_with("ERROR ")) {
     last_error_ = line.substr(line.find(' ') + 1, kLoggedErrorBytesMax);
     last_error_.erase(last_error_.find_last_not_of(' ') + 1);

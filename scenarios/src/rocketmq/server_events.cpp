@@ -182,20 +182,33 @@ void ServerEvents::take_line(std::string_view line) {
   take_replication_line(line);
 }
 
+// The broker logs only the end of the committed entries, which is often 0 after a start. Entries
+// before those that the recovery has read need not be in the page cache.
+void ServerEvents::follow_entries(const CommitLogFiles& log, std::int64_t committed) {
+  for (const std::int64_t from : {committed, first_recovered_entry_}) {
+    entries_.emplace(log, from);
+    while (!watcher_.files_may_block() && entries_->next()) {
+    }
+    if (entries_->end() >= first_recovered_entry_) return;
+  }
+}
+
 // DefaultMessageStore and the class of the mapped files log these lines.
 void ServerEvents::take_store_line(std::string_view line) {
   const StoreConfiguration& store = present(broker_).store;
   if (line.starts_with("INFO last shutdown ") && drill_of(all_.experiment, all_.cell).store)
     add(EventName::broker_loading);
   if (const auto rest = text_after(line, "load over, and the max phy offset = ")) {
-    add(EventName::store_recovery_finished, leading_number(*rest));
     last_append_at_ = clock_.now();
     const CommitLogFiles log{watcher_, watcher_.path_of(store.commit_log_path()),
                              store.mapped_file_size_commit_log};
     follower_.emplace(log, leading_number(*rest),
                       clock_error_of(drill_of(all_.experiment, all_.cell), all_.cell).count_ms());
-    if (store.dledger) entries_.emplace(log, leading_number(*rest));
+    if (store.dledger) follow_entries(log, leading_number(*rest));
+    add(EventName::store_recovery_finished, end_of_log());
   }
+  if (line.starts_with("INFO Begin to recover data from "))
+    first_recovered_entry_ = leading_number(line.substr(line.rfind('/') + 1));
   // The files that a recovery deletes are at the end of the log, and have not expired.
   if (!follower_ || !line.starts_with("INFO delete file[")) return;
   if (const auto name = text_after(line, watcher_.path_of(store.commit_log_path()) + "/")) {

@@ -100,6 +100,7 @@ class ServerEvents {
  private:
   void report_serving();
   void await_master(std::string_view line);
+  void follow_entries(const CommitLogFiles& log, std::int64_t committed);
   void take_store_line(std::string_view line);
   void take_replication_line(std::string_view line);
   void take_role_line(std::string_view line);
@@ -129,6 +130,7 @@ class ServerEvents {
   std::uint16_t port_ = 0;
   std::optional<LogFollower> follower_;   // Set when the recovery has ended.
   std::optional<EntryFollower> entries_;  // In DLedger mode, it replaces `follower_`.
+  std::int64_t first_recovered_entry_ = 0;  // The position at which DLedger began its recovery.
   std::int64_t term_ = 0;
   MonotonicTime next_transfer_;
   MonotonicTime last_append_at_;  // Before the first append, the end of the recovery.

@@ -85,6 +85,9 @@ void add_recovery(const RocketMqInstall& install, const ProgramSpec& broker,
   for (const char* const prefix : {"", "rmq."})
     jvm.arguments.push_back(fmt::format("-D{}logback.configurationFile={}/conf/logback_broker.xml",
                                         prefix, kShownHome));
+  // What the first recoveries do not compile, each copy of the JVM would compile again.
+  if (install.jdk.major > 8 && std::ranges::contains(jvm.arguments, "-XX:TieredStopAtLevel=1"))
+    jvm.arguments.emplace_back("-XX:CompileThresholdScaling=0.02");
   if (needs_launcher(install)) jvm.arguments.emplace_back("drydock.Launcher");
   jvm.arguments.emplace_back("drydock.Recovery");
 }

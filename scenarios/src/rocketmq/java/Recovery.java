@@ -111,6 +111,7 @@ public final class Recovery {
         for (String key : new String[] {"totalReplicas", "inSyncReplicas", "minInSyncReplicas"}) {
             settings.setProperty(key, "1");
         }
+        settings.setProperty("timerFlushIntervalMs", "60000"); // Each flush scans the whole timer wheel.
         boolean elected = isOn("enableDLegerCommitLog") || isOn("enableControllerMode");
         settings.setProperty("brokerId", elected ? "-1" : "0");
         settings.setProperty("dLegerPeers", settings.getProperty("dLegerSelfId") + "-127.0.0.1:40911");
@@ -150,6 +151,5 @@ public final class Recovery {
             // Some releases cannot stop a server that has never listened.
             call(call(broker, "getMessageStore"), "shutdown");
         }
-        System.gc();
     }
 }
