@@ -87,6 +87,7 @@ jar_tests = {
     'released_repro', 'decided_run'],
   'jar_steps.py': ['subscriptions', 'order', 'steps', 'partial_reset', 'reset_beside_pops',
     'broadcast_reset'],
+  'jar_sweep.py': ['swept_finding', 'intact_stores', 'seeded_damage', 'past_defects'],
   'jar_upgrade.py': ['bad_upgrades', 'missing_release', 'changed_keys', 'failed_rollback', 'classic',
     'master_address', 'stopped_wheel', 'hidden_loss', 'own_build', 'on_linux', 'controlled'],
   'jar_warnings.py': ['warning_gate', 'classic_addresses', 'master_addresses', 'name_servers', 'names_and_ids',
@@ -96,7 +97,8 @@ jar_tests = {
 }
 jar_gate = ['loss', 'refusals', 'answer', 'rebalance', 'bad_upgrades', 'missing_release', 'changed_keys',
   'failed_rollback', 'bad_searches', 'finding', 'module_options', 'deployment', 'beyond_model',
-  'version_manager', 'divergence', 'separate_proxy', 'access_1', 'steps', 'warning_gate', 'two_branches']
+  'version_manager', 'divergence', 'separate_proxy', 'access_1', 'steps', 'warning_gate', 'two_branches',
+  'swept_finding']
 foreach file, parts : jar_tests
   foreach part : parts
     costly = part in ['drawn_records', 'controlled', 'every_release', 'generated', 'grpc_kinds',

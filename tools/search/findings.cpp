@@ -38,23 +38,52 @@ JarFindings deferred_losses(const reports::RunResult& run, const scenarios::Dril
   return found;
 }
 
-bool loss_begins_file(const reports::LossReport& loss, const scenarios::Cell& cell) {
+// The first records of that file need not have been acknowledged. A recovery has then ended just
+// before the file.
+bool loss_begins_file(const reports::RunResult& run, const scenarios::Cell& cell) {
   const auto first =
-      std::ranges::min_element(loss.lost, {}, &reports::LostMessage::physical_offset);
-  return first != loss.lost.end() && first->physical_offset > 0 &&
-         first->physical_offset % cell.brokers.front().store.mapped_file_size_commit_log == 0;
+      std::ranges::min_element(run.loss.lost, {}, &reports::LostMessage::physical_offset);
+  if (first == run.loss.lost.end() || first->physical_offset <= 0) return false;
+  const std::int64_t file_bytes = cell.brokers.front().store.mapped_file_size_commit_log;
+  const std::int64_t file = first->physical_offset / file_bytes * file_bytes;
+  const auto ends_before_file = [&](const reports::MasterBegin& begin) {
+    return begin.at_ns > first->acked_ns && begin.end_of_log < file &&
+           begin.end_of_log >= file - file_bytes;
+  };
+  return first->physical_offset == file ||
+         std::ranges::any_of(run.replicas, [&](const reports::ReplicaFacts& replica) {
+           return std::ranges::any_of(replica.master_begins, ends_before_file);
+         });
+}
+
+// A damaged queue also keeps deferred messages from their topics, although the log has them. Returns
+// their number if nothing else is missing from the log, and otherwise 0.
+std::int64_t held_back_by_queues(const reports::RunResult& run, const scenarios::Drill& drill) {
+  const auto is_deferred = [&drill](const std::string& topic) {
+    return !deferred_kind_in(topic, drill).empty();
+  };
+  std::int64_t held = 0;
+  for (const reports::Account& account : run.accounts)
+    held += is_deferred(account.topic) ? account.lost : 0;
+  for (const reports::LostMessage& lost : run.loss.lost)
+    held -= lost.in_log_at >= 0 && is_deferred(lost.queue.substr(0, lost.queue.rfind('/'))) ? 1 : 0;
+  const std::int64_t in_log = run.loss.lost_in_log();
+  return in_log > 0 && held == std::ssize(run.loss.lost) - in_log ? held : 0;
 }
 
 // The usual causes of a loss are guessed from the faults, of which these runs have too many.
-JarFindings store_losses(const reports::LossReport& loss, const scenarios::Cell& cell) {
+JarFindings store_losses(const reports::RunResult& run, const scenarios::Drill& drill,
+                         const scenarios::Cell& cell) {
+  const reports::LossReport& loss = run.loss;
+  const std::int64_t unqueued = loss.lost_in_log() + held_back_by_queues(run, drill);
   JarFindings found;
   for (const auto& [symptom, count] :
-       {std::pair(symptom_of(Cause::log_damaged), std::ssize(loss.lost) - loss.lost_in_log()),
-        std::pair(symptom_of(Cause::not_in_queue), loss.lost_in_log())}) {
+       {std::pair(symptom_of(Cause::log_damaged), std::ssize(loss.lost) - unqueued),
+        std::pair(symptom_of(Cause::not_in_queue), unqueued)}) {
     if (count == 0) continue;
     found.push_back(
         {symptom, reports::counted(count, "acknowledged message") + " lost" +
-                      (loss_begins_file(loss, cell) ? ", from the start of a CommitLog file" : "") +
+                      (loss_begins_file(run, cell) ? ", from the start of a CommitLog file" : "") +
                       (loss.damage.empty() ? "" : "; " + loss.damage.front())});
   }
   return found;
@@ -115,7 +144,7 @@ JarFindings symptoms_of(const reports::RunResult& run, const scenarios::Drill& d
   };
   const bool lost = failed("acked-loss") || failed("not-in-queue");
   const JarFindings deferred = lost ? deferred_losses(run, drill) : JarFindings();
-  JarFindings found = lost && deferred.empty() ? store_losses(run.loss, cell) : JarFindings();
+  JarFindings found = lost && deferred.empty() ? store_losses(run, drill, cell) : JarFindings();
   const bool names_loss = !found.empty() || !deferred.empty();
   for (JarFinding& each :
        symptoms_of_copies(run, failed("latent_loss") || failed("replicas.unequal"))) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <numeric>
 #include <ranges>
 
 #include "engine/config/release_keys.hpp"
@@ -76,10 +77,23 @@ std::vector<std::size_t> turns_of(const RealPlans& plans, std::size_t clusters) 
       const std::size_t brokers = drill.brokers.size();
       const std::size_t every =
           std::min(kRounds, brokers * (brokers + 1) / 2 + (drill.ha->elects_masters() ? 1 : 0));
-      if (round % every == i % every) turns.push_back(i);
+      if (round % every == (brokers == 1 ? 0 : i % every)) turns.push_back(i);
     }
   }
   return turns;
+}
+
+// Returns a seed with which the campaign draws the cell of this turn. A short search has few turns,
+// so they stride through the matrix by about the golden ratio, which soon meets each value.
+std::uint64_t seed_for_cell(const scenarios::Campaign& campaign,
+                            const std::vector<scenarios::Cell>& cells, std::uint64_t turn) {
+  std::size_t stride = cells.size() * 382 / 1000;
+  while (std::gcd(stride, cells.size()) != 1) ++stride;
+  const reports::CellId& wanted = cells[turn * stride % cells.size()].id;
+  RandomStream random(turn, "sweep-cell");
+  for (;;) {
+    if (const std::uint64_t seed = random.next(); campaign.cell_of(seed).id == wanted) return seed;
+  }
 }
 
 faults::Plan with_power_loss(faults::Plan plan) {
@@ -213,9 +227,11 @@ JarPlans::Drawn JarPlans::draw(std::uint64_t seed, int attempt, std::uint64_t nu
   };
   faults::Arena arena;
   const auto generate = [&](const scenarios::Campaign& campaign, std::uint64_t own) {
+    const std::uint64_t of_cell = is_swept
+        ? seed_for_cell(campaign, plans_.cluster(cluster).cells, earlier_turns) : stream("cell").next();
     scenarios::DrawnTrial drawn =
-        campaign.make(stream("cell").next(), [&](const faults::Arena& of_cell) {
-          arena = of_cell;
+        campaign.make(of_cell, [&](const faults::Arena& its_arena) {
+          arena = its_arena;
           return draw_jar_faults(arena, limits_, harshness, own);
         });
     const faults::Plan& plan = drawn.trial.plan;

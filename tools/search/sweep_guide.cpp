@@ -26,6 +26,9 @@ constexpr const char* kUnsweptCrashes = "crashes in runs without a sweep";
 constexpr std::string_view kSuspiciousStates = "sweep suspicious: ";
 constexpr std::string_view kIncompleteSweep = "sweep incomplete: ";
 
+// At first nearly every sweep logs something new, but other clusters are worth more then.
+constexpr int kSeedsPerSecondSweep = 4;
+
 // A kind can have several causes, so it is tried again from time to time: at each doubling of its
 // count until it has repeated, and then at every third one.
 bool is_due(std::uint64_t sweeps, bool has_repeated) {
@@ -110,8 +113,12 @@ std::vector<ExploredRun> SweepGuide::derive(std::span<const ExploredRun> round,
       if (!is_due(++kind.sweeps, kind.has_repeated)) continue;
       repetitions_[id_of(runs.emplace_back(derived_from(run, std::move(example.plan))))] = name;
     }
-    if (result.most_unusual && run.derived == 0 && search_continues)
+    if (run.derived > 0) continue;
+    ++seeds_since_second_sweep_;
+    if (result.most_unusual && search_continues && seeds_since_second_sweep_ >= kSeedsPerSecondSweep) {
+      seeds_since_second_sweep_ = 0;
       runs.push_back(derived_from(run, std::move(result.most_unusual->plan)));
+    }
   }
   return runs;
 }

@@ -37,6 +37,7 @@ class SweepGuide {
   std::map<std::string, Kind> kinds_;
   std::map<RunId, std::string> repetitions_;  // The value is the kind of the repeated state.
   std::map<std::uint64_t, std::int64_t> derived_runs_;  // By their seed.
+  int seeds_since_second_sweep_ = 0;
 };
 
 // Returns the lines of a search's summary about its sweeps. `cpu` is the time of the whole search.

@@ -84,11 +84,13 @@ std::optional<std::vector<ExploredRun>> TracedSearch::make_round(const std::vect
     run.outcome.jars = facts.jars;  // A worker that has crashed returns none.
     note(run);
     take({run}, coverage_);
-    progress.remark(fmt::format("seed {}{}, {}: {}", round[i].seed,
-                                run.derived > 0 ? " with another crash" : "",
-                                printable(run.drawn.drill),
-                                outcome.signature.empty() ? "passes" : outcome.signature));
-    if (run.derived == 0) progress.step();
+    const std::string result =
+        fmt::format("{}: {}", printable(run.drawn.drill),
+                    outcome.signature.empty() ? "passes" : outcome.signature);
+    if (run.derived > 0)
+      return fmt::print(stderr, "drydock: a crash state of seed {}, {}\n", round[i].seed, result);
+    progress.remark(fmt::format("seed {}, {}", round[i].seed, result));
+    progress.step();
   };
   Branches branches = branches_for(round, rule);
   if (pool_.run_until_interrupted(branches, work, done).interrupted) return std::nullopt;

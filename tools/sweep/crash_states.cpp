@@ -127,7 +127,8 @@ void CrashStates::starts(const scenarios::BrokerStart& start) {
   if (&start.install != install_) return static_cast<void>(watched_.erase(start.spec.node));
   Watched& broker = watched_[start.spec.node];
   const int incarnation = run_->cluster().nodes.named(start.spec.node)->incarnations;
-  broker = {confs.size(), is_armed() ? broker.armed_incarnation : incarnation, {}};
+  broker = {confs.size(), is_armed() ? broker.armed_incarnation : incarnation,
+            run_->cluster().recorder.history().sends.size(), {}};
   confs.push_back(start.conf);
 }
 
@@ -178,7 +179,9 @@ CallMoment CrashStates::moment_of(const scenarios::Node& node, std::string_view 
     moment.has_fired.push_back(status.state != armed);
   }
   for (const reports::ConsumerRecord& consumer : run_->cluster().recorder.history().consumers) {
-    for (const auto& [queue, key] : consumer.newest_by_queue) moment.delivered.insert(key);
+    for (const auto& [queue, key] : consumer.newest_by_queue) {
+      if (key > broker.sends_before) moment.delivered.insert(key);
+    }
   }
   return moment;
 }

@@ -19,7 +19,8 @@ struct CallMoment {
   std::int64_t wall_ns = 0;
   faults::AtCrashPoint point;
   std::vector<bool> has_fired;  // It has a value for each fault of the run's plan.
-  // The keys of the newest messages that the consumers have received from each queue.
+  // The keys of the newest messages that the consumers have received from each queue. Those of
+  // earlier incarnations are left out, because their loss would hide all later damage.
   std::set<std::uint64_t> delivered;
   // Calls are in the same situation if they agree in their kind, their kind of file, the broker's
   // incarnation and the faults that are active.
@@ -67,6 +68,7 @@ class CrashStates final : public scenarios::BrokerWitness {
   struct Watched {
     std::size_t conf = 0;
     int armed_incarnation = 1;  // Node::incarnations at the time at which the faults are armed.
+    std::uint64_t sends_before = 0;  // The messages up to this key are older than the incarnation.
     std::map<std::pair<std::string, std::string>, std::uint64_t> calls;  // By kind and path.
   };
 

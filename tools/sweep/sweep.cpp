@@ -19,7 +19,7 @@ using faults::FaultKind;
 // The recoveries of a sweep take about as long as its run and the start of its JVM. The timer
 // wheel makes each of them several times as slow.
 constexpr std::int64_t kRecoveriesMax = 150;
-constexpr std::int64_t kRecoveriesWithTimerWheelMax = 40;
+constexpr std::int64_t kRecoveriesWithTimerWheelMax = 30;
 
 // This is a usual time for a start. The delayed messages of the generated loads are due by then.
 constexpr Duration kRestartTime = Duration::s(8);
@@ -33,6 +33,14 @@ std::string_view earlier_crash_in(const faults::Plan& plan) {
                                  &faults::Fault::kind);
   };
   return has(FaultKind::host_power_loss) || has(FaultKind::host_panic) ? "power loss" : "kill";
+}
+
+std::string without_paths(std::string_view text) {
+  std::string rest;
+  for (const auto word : std::views::split(text, ' ')) {
+    if (!std::ranges::contains(word, '/')) rest.append_range(word);
+  }
+  return rest;
 }
 
 class Sweep {
@@ -57,7 +65,8 @@ class Sweep {
       if (::getenv("SWEEP_STATS")) fmt::print(stderr, "{} ms: {} {} #{} {}: {} {}\n", own_cpu_used().count_ms(), name_of(state.crash), taken_.calls[state.call].situation, taken_.calls[state.call].point.occurrence, state.first.size(), recovered.symptom, recovered.text);
       if (take(state, recovered)) choice.reward();
     }
-    for (auto& [kind, plan] : examples_) result_.examples.push_back({kind, std::move(plan)});
+    for (const auto& [kind, plan] : examples_)
+      result_.examples.push_back({fmt::format("{} {}", kind, earlier_crash_in(plan)), plan});
   }
 
  private:
@@ -119,8 +128,8 @@ class Sweep {
       return news > 0;
     }
     ++result_.suspicious[recovered.symptom];
-    const std::string kind = fmt::format("{} {} {} {}", recovered.symptom, line_shape(recovered.text),
-                                         earlier_crash_in(plan), name_of(state.crash));
+    const std::string kind = fmt::format("{} {} {}", recovered.symptom,
+                                         line_shape(without_paths(recovered.text)), name_of(state.crash));
     faults::Plan& example = examples_[kind];
     if (example.faults.empty() || plan.faults.size() < example.faults.size())
       example = std::move(plan);
@@ -131,7 +140,7 @@ class Sweep {
   const GuaranteesOf& guarantees_of_;
   std::set<std::string> known_;
   SweepResult& result_;
-  std::map<std::string, faults::Plan> examples_;  // By their kind.
+  std::map<std::string, faults::Plan> examples_;  // By their kind, without the earlier crash.
   std::size_t most_news_ = 0;
 };
 

@@ -29,7 +29,7 @@ struct Guarantees {
 using GuaranteesOf = std::function<Guarantees(const faults::Plan&)>;
 
 struct SweptState {
-  // States of one kind have the same symptom, its description without numbers, and the same kinds
+  // States of one kind have the same symptom, its description without numbers and paths, and the same kinds
   // of their last two crashes. It begins with the symptom, and is empty for an intact state.
   std::string kind;
   faults::Plan plan;  // With the seed of the swept run, it leads to this state.

@@ -227,10 +227,15 @@ DrawnTrial Campaign::with(faults::Plan plan, std::uint64_t seed) const {
   return make(seed, [&](const faults::Arena&) { return faults::DrawnPlan{std::move(plan), {}}; });
 }
 
-DrawnTrial Campaign::make(std::uint64_t seed, const Planner& planner) const {
+std::pair<const Experiment*, const Cell*> Campaign::choice_of(std::uint64_t seed) const {
   RandomStream random(seed, "campaign/cell");
   const Experiment& experiment = experiments_[random.below(experiments_.size())];
-  const Cell& cell = experiment.cells[random.below(experiment.cells.size())];
+  return {&experiment, &experiment.cells[random.below(experiment.cells.size())]};
+}
+
+DrawnTrial Campaign::make(std::uint64_t seed, const Planner& planner) const {
+  const Experiment& experiment = *choice_of(seed).first;
+  const Cell& cell = cell_of(seed);
   const Drill& drill = drill_of(experiment, cell);
   faults::Arena arena = arena_of(drill, cell, has_cache_);
   // A slave that is to be promoted is first given the time to copy the topics.

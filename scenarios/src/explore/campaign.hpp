@@ -56,8 +56,11 @@ class Campaign {
   // The same with faults that the caller draws for the chosen cell.
   using Planner = std::function<faults::DrawnPlan(const faults::Arena&)>;
   DrawnTrial make(std::uint64_t seed, const Planner& planner) const;
+  // Returns the cell that these functions choose for a seed.
+  const Cell& cell_of(std::uint64_t seed) const { return *choice_of(seed).second; }
 
  private:
+  std::pair<const Experiment*, const Cell*> choice_of(std::uint64_t seed) const;
   void set_behaviour(Trial& trial) const;
 
   std::vector<Experiment> experiments_;

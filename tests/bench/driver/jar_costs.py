@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import snapshot_costs
+import sweep_rate
 from own_code import show
 from snapshot_costs import NoResult, family_of
 
@@ -28,7 +29,7 @@ DRILLS = {
     "dledger": (["--conf", "docs/examples/dledger", "--separate-hosts", *BASIC_FAULTS], 1 / 3),
     "pair": (["linux/kill-pause-partition"], None),
 }
-PARTS = ("units", "growth", *DRILLS, *snapshot_costs.PARTS)
+PARTS = ("units", "growth", *DRILLS, *snapshot_costs.PARTS, "sweep")
 
 Scenario = dict[str, Any]
 
@@ -171,7 +172,7 @@ def measure(
     with tempfile.TemporaryDirectory() as folder:
         program = Path(shutil.copy(drydock, folder))  # A build may replace the original meanwhile.
         sides = {OURS: program, LINUX: program} | ({EARLIER: against.resolve()} if against else {})
-        if set(parts) <= set(snapshot_costs.PARTS):
+        if set(parts) <= {*snapshot_costs.PARTS, "sweep"}:
             del sides[LINUX]
         for part in ["caches", *parts]:
             print(f"tools/bench: {part}", file=sys.stderr)
@@ -187,6 +188,8 @@ def measure(
                     snapshot_costs.measure_snapshot(driver())
                 elif part == "branches":
                     snapshot_costs.measure_branches(program)
+                elif part == "sweep":
+                    sweep_rate.measure(program)
                 elif part in snapshot_costs.COSTS:
                     snapshot_costs.measure_cost(part, program, sides.get(EARLIER), root)
                 else:
