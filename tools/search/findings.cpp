@@ -56,8 +56,8 @@ bool loss_begins_file(const reports::RunResult& run, const scenarios::Cell& cell
          });
 }
 
-// A damaged queue also keeps deferred messages from their topics, although the log has them. Returns
-// their number if nothing else is missing from the log, and otherwise 0.
+// A damaged queue also keeps deferred messages from their topics, although the log has them.
+// Returns their number if nothing else is missing from the log, and otherwise 0.
 std::int64_t held_back_by_queues(const reports::RunResult& run, const scenarios::Drill& drill) {
   const auto is_deferred = [&drill](const std::string& topic) {
     return !deferred_kind_in(topic, drill).empty();

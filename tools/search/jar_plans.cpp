@@ -175,7 +175,8 @@ scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed) const {
     const scenarios::Experiment experiment = scenarios::load_trial(drawn.trial);
     return beginning_of(experiment, experiment.cells.front());
   };
-  const auto in_group = [this, group = (seed - 1) / kSeedsPerGroup](std::uint64_t own, int attempt) {
+  const auto in_group = [this, group = (seed - 1) / kSeedsPerGroup](std::uint64_t own,
+                                                                    int attempt) {
     return draw(own, attempt, group, /*is_swept=*/false).run;
   };
   const std::string wanted = beginning_in(in_group(first_seed_in_group(seed), 0));
@@ -203,9 +204,9 @@ GuaranteesOf JarPlans::guarantees_in(std::uint64_t seed) const {
     const faults::Arena& arena = drawn.arena;
     const faults::Suspensions& unchecked = drawn.run.suspended;
     // DLedger acknowledges before its flush, whatever the settings say.
-    const bool keeps_acked = !unchecked.contains(faults::Guarantee::durability) &&
-                             !may_lose_messages(plan, arena) &&
-                             (!arena.raft || plan.faults.back().kind == faults::FaultKind::process_kill);
+    const bool keeps_acked =
+        !unchecked.contains(faults::Guarantee::durability) && !may_lose_messages(plan, arena) &&
+        (!arena.raft || plan.faults.back().kind == faults::FaultKind::process_kill);
     return Guarantees{.applies = !unchecked.contains(faults::Guarantee::integrity) &&
                                  !suspends_more(suspended_by(plan, arena), unchecked),
                       .keeps_acked = keeps_acked,
@@ -221,19 +222,20 @@ JarPlans::Drawn JarPlans::draw(std::uint64_t seed, int attempt, std::uint64_t nu
   const std::size_t cluster = turns[turn];
   const std::uint64_t earlier_turns = number / turns.size() * std::ranges::count(turns, cluster) +
                                       std::ranges::count(std::span(turns).first(turn), cluster);
-  const faults::Harshness harshness = kHarshnessByGroup.at(earlier_turns % kHarshnessByGroup.size());
+  const faults::Harshness harshness =
+      kHarshnessByGroup.at(earlier_turns % kHarshnessByGroup.size());
   const auto stream = [&](const char* name) {
     return RandomStream(number, fmt::format("{}-{}", is_swept ? "sweep" : "jar", name));
   };
   faults::Arena arena;
   const auto generate = [&](const scenarios::Campaign& campaign, std::uint64_t own) {
-    const std::uint64_t of_cell = is_swept
-        ? seed_for_cell(campaign, plans_.cluster(cluster).cells, earlier_turns) : stream("cell").next();
-    scenarios::DrawnTrial drawn =
-        campaign.make(of_cell, [&](const faults::Arena& its_arena) {
-          arena = its_arena;
-          return draw_jar_faults(arena, limits_, harshness, own);
-        });
+    const std::uint64_t of_cell =
+        is_swept ? seed_for_cell(campaign, plans_.cluster(cluster).cells, earlier_turns)
+                 : stream("cell").next();
+    scenarios::DrawnTrial drawn = campaign.make(of_cell, [&](const faults::Arena& its_arena) {
+      arena = its_arena;
+      return draw_jar_faults(arena, limits_, harshness, own);
+    });
     const faults::Plan& plan = drawn.trial.plan;
     if (!drawn.suspended.contains(faults::Guarantee::durability)) {
       drawn.trial.scenario.set("/expectations/-/every_run", "latent_loss = 0");

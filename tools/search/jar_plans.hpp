@@ -37,9 +37,9 @@ class JarPlans {
   bool built_in_;
   faults::Limits limits_;
   RealPlans plans_;
-  std::vector<std::size_t> turns_;   // The clusters of consecutive groups.
+  std::vector<std::size_t> turns_;        // The clusters of consecutive groups.
   std::vector<std::size_t> swept_turns_;  // Those of consecutive swept seeds.
-  scenarios::ClusterSpec settings_;  // It has only what decides the possible kinds.
+  scenarios::ClusterSpec settings_;       // It has only what decides the possible kinds.
   std::vector<std::string> kinds_;
 };
 

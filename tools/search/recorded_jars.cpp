@@ -100,7 +100,8 @@ scenarios::Outcome outcome_on_jars(const scenarios::Experiment& experiment,
   std::vector<JarFinding> findings = findings_of(experiment, run, log);
   std::ranges::stable_sort(findings, {}, rank);
   outcome.finding = finding_text(experiment, run, log, findings);
-  for (const JarFinding& finding : findings) outcome.features.push_back("symptom " + finding.symptom);
+  for (const JarFinding& finding : findings)
+    outcome.features.push_back("symptom " + finding.symptom);
   if (findings.empty()) return outcome;
   outcome.signature = findings.front().signature();
   outcome.symptom = findings.front().symptom;

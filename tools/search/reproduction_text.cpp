@@ -45,7 +45,8 @@ void add_settings(const scenarios::Experiment& experiment, TextLines& text) {
     scenarios::ConfValues values = values_as_written(experiment, cell, broker.name);
     if (own.store.dledger) values["enableDLegerCommitLog"] = "true";
     if (own.ha.controller_mode) values["enableControllerMode"] = "true";
-    for (const auto& [key, value] : values) text.push_back(fmt::format("    {}={}", shown_key(key, value), shown_value(key, value)));
+    for (const auto& [key, value] : values)
+      text.push_back(fmt::format("    {}={}", shown_key(key, value), shown_value(key, value)));
   }
 }
 
@@ -62,8 +63,9 @@ std::string load_step(const scenarios::ProducerSpec& producer) {
 }
 
 std::string fault_step(const scenarios::FaultSpec& spec, const reports::FaultFact& fault) {
-  std::string step = fmt::format("At {:.3f} s, cause {} on {}",
-                                 static_cast<double>(fault.began_ns) / 1e9, fault.what(), fault.target);
+  std::string step =
+      fmt::format("At {:.3f} s, cause {} on {}", static_cast<double>(fault.began_ns) / 1e9,
+                  fault.what(), fault.target);
   const auto* const at = std::get_if<faults::AtCrashPoint>(&spec.when);
   if (at != nullptr && at->one_in == 0) {
     step += fmt::format(", at occurrence {} of {}", at->occurrence, point_name(*at));
@@ -81,7 +83,8 @@ void add_steps(const scenarios::Experiment& experiment, const reports::RunResult
   TextLines steps = {"Start the servers with empty stores. The times below count from now."};
   std::ranges::transform(drill.producers, std::back_inserter(steps), load_step);
   for (const scenarios::ConsumerSpec& consumer : drill.consumers)
-    steps.push_back(fmt::format("Run the consumer {} on the topic {}.", consumer.name, consumer.topic));
+    steps.push_back(
+        fmt::format("Run the consumer {} on the topic {}.", consumer.name, consumer.topic));
   std::multimap<std::int64_t, std::string> by_time;
   for (const auto& [spec, fault] : std::views::zip(cell.faults, run.faults)) {
     if (fault.began_ns >= 0) by_time.emplace(fault.began_ns, fault_step(spec, fault));
@@ -99,11 +102,12 @@ std::vector<std::string> reproduction_text(const scenarios::Experiment& experime
                                            const std::vector<JarFinding>& findings) {
   const bool is_own = experiment.facts.jars.value_or(reports::JarFacts()).own_build;
   const auto jdk = run.platform.find("JDK");
-  TextLines text = {"Release",
-                    fmt::format("  RocketMQ {}{} on JDK {}, with a simulated Linux kernel and disks",
-                                experiment.facts.rocketmq, is_own ? " (your own build)" : "",
-                                jdk == run.platform.end() ? "unknown" : jdk->second),
-                    "", "Settings, without names, addresses and paths (drill.json has the whole cluster)"};
+  TextLines text = {
+      "Release",
+      fmt::format("  RocketMQ {}{} on JDK {}, with a simulated Linux kernel and disks",
+                  experiment.facts.rocketmq, is_own ? " (your own build)" : "",
+                  jdk == run.platform.end() ? "unknown" : jdk->second),
+      "", "Settings, without names, addresses and paths (drill.json has the whole cluster)"};
   add_settings(experiment, text);
   text.insert(text.end(), {"", "Steps (drydock replay repro.json repeats them exactly)"});
   add_steps(experiment, run, text);

@@ -35,8 +35,8 @@ bool is_due(std::uint64_t sweeps, bool has_repeated) {
   return std::has_single_bit(sweeps) && (!has_repeated || std::countr_zero(sweeps) % 3 == 0);
 }
 
-// Returns true if the run has the symptom of this kind of state, or one that describes the same harm
-// as clients see it. Many runs with a crash fail for another reason too.
+// Returns true if the run has the symptom of this kind of state, or one that describes the same
+// harm as clients see it. Many runs with a crash fail for another reason too.
 bool repeats(const std::string& kind, const scenarios::Outcome& outcome) {
   using Symptoms = std::set<std::string>;
   const std::array families = {
@@ -109,13 +109,13 @@ std::vector<ExploredRun> SweepGuide::derive(std::span<const ExploredRun> round,
     for (SweptState& example : result.examples) {
       const std::string name = example.kind + " " + run.drawn.drill;
       Kind& kind = kinds_[name];
-      if (::getenv("SWEEP_KINDS")) fmt::print(stderr, "seed {} kind {}\n", run.drawn.trial.seed, name);
       if (!is_due(++kind.sweeps, kind.has_repeated)) continue;
       repetitions_[id_of(runs.emplace_back(derived_from(run, std::move(example.plan))))] = name;
     }
     if (run.derived > 0) continue;
     ++seeds_since_second_sweep_;
-    if (result.most_unusual && search_continues && seeds_since_second_sweep_ >= kSeedsPerSecondSweep) {
+    if (result.most_unusual && search_continues &&
+        seeds_since_second_sweep_ >= kSeedsPerSecondSweep) {
       seeds_since_second_sweep_ = 0;
       runs.push_back(derived_from(run, std::move(result.most_unusual->plan)));
     }
@@ -136,21 +136,22 @@ std::string sweep_summary(const SearchWorld::Coverage& counts, Duration cpu) {
   const std::int64_t per_hour =
       count(kRecoveredStates) * 3'600'000 / std::max<std::int64_t>(cpu.count_ms(), 1);
   std::string text = line(
-      "sweeps", fmt::format("{} with {} gave {}; {} were recovered, which is {} per CPU hour of the search",
-                            counted(count(kSweptRuns), "run"), counted(count(kSweptCalls), "file call"),
-                            counted(count(kTakenStates), "different crash state"),
-                            count_text(count(kRecoveredStates)), count_text(per_hour)));
+      "sweeps",
+      fmt::format("{} with {} gave {}; {} were recovered, which is {} per CPU hour of the search",
+                  counted(count(kSweptRuns), "run"), counted(count(kSweptCalls), "file call"),
+                  counted(count(kTakenStates), "different crash state"),
+                  count_text(count(kRecoveredStates)), count_text(per_hour)));
   std::vector<std::string> symptoms;
   for (const auto& [feature, states] : counts) {
     if (feature.starts_with(kSuspiciousStates))
       symptoms.push_back(feature.substr(kSuspiciousStates.size()) + " " + count_text(states));
   }
   if (!symptoms.empty()) {
-    text += line("suspicious",
-                 fmt::format("{}; of the examples that were run again with a newly started "
-                             "broker, {} repeated and {} did not",
-                             fmt::join(symptoms, ", "), count(kRepeatedStates),
-                             count(kUnrepeatedStates)));
+    text += line(
+        "suspicious",
+        fmt::format("{}; of the examples that were run again with a newly started "
+                    "broker, {} repeated and {} did not",
+                    fmt::join(symptoms, ", "), count(kRepeatedStates), count(kUnrepeatedStates)));
   }
   for (const auto& [feature, runs] : counts) {
     if (!feature.starts_with(kIncompleteSweep)) continue;

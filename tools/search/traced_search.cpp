@@ -138,9 +138,8 @@ std::string TracedSearch::how_to_see(const std::string& folder) const {
 std::string TracedSearch::cost_lines(const ExplorationReport& report) const {
   const std::string given = draw(1).trial.scenario.at("/start_seed");
   return fmt::format("starts        {}\ntime          {} virtual, in {} of CPU time\n",
-                     given.empty()
-                         ? "up to four seeds share all that precedes the faults"
-                         : "all runs have the start of seed " + given,
+                     given.empty() ? "up to four seeds share all that precedes the faults"
+                                   : "all runs have the start of seed " + given,
                      reports::duration_text(report.virtual_time().count_ns()),
                      reports::duration_text(report.cpu_time().count_ns()));
 }

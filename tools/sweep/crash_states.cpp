@@ -127,8 +127,10 @@ void CrashStates::starts(const scenarios::BrokerStart& start) {
   if (&start.install != install_) return static_cast<void>(watched_.erase(start.spec.node));
   Watched& broker = watched_[start.spec.node];
   const int incarnation = run_->cluster().nodes.named(start.spec.node)->incarnations;
-  broker = {confs.size(), is_armed() ? broker.armed_incarnation : incarnation,
-            run_->cluster().recorder.history().sends.size(), {}};
+  broker = {confs.size(),
+            is_armed() ? broker.armed_incarnation : incarnation,
+            run_->cluster().recorder.history().sends.size(),
+            {}};
   confs.push_back(start.conf);
 }
 
@@ -159,7 +161,8 @@ CallMoment CrashStates::moment_of(const scenarios::Node& node, std::string_view 
   const std::string name =
       fmt::format("{}:{}", call, place_of(path, node.conf().store.store_path_root));
   // It counts as the trigger does, from the one that ran when the faults were armed.
-  const auto incarnation = static_cast<std::uint64_t>(node.incarnations - broker.armed_incarnation + 1);
+  const auto incarnation =
+      static_cast<std::uint64_t>(node.incarnations - broker.armed_incarnation + 1);
   CallMoment moment;
   moment.broker = node.index;
   moment.conf = broker.conf;
@@ -171,8 +174,8 @@ CallMoment CrashStates::moment_of(const scenarios::Node& node, std::string_view 
   for (const auto& [earlier, count] : broker.calls) {
     if (faults::is_at_call(name, earlier.first, earlier.second)) moment.point.occurrence += count;
   }
-  moment.situation = fmt::format("{} {} {} {}", node.name, incarnation, call,
-                                 kind_of_file(std::string(path)));
+  moment.situation =
+      fmt::format("{} {} {} {}", node.name, incarnation, call, kind_of_file(std::string(path)));
   for (const faults::FaultStatus& status : run_->cluster().faults.statuses()) {
     using enum faults::FaultStatus::State;
     if (status.state == active) moment.situation += fmt::format(" {}", moment.has_fired.size());
@@ -253,10 +256,9 @@ void CrashStates::take_in_child(const scenarios::Node& node, CrashState power_lo
 void CrashStates::add(CrashState state, const StoreImage& cached) {
   // Equal files can be right at one moment and wrong at a later one, when more has been
   // acknowledged or delivered. So a state stands for the last call that has it.
-  const auto [known, is_new] =
-      by_digest_.try_emplace(scenarios::digest(packed(state.image) + packed(state.crash) +
-                                               packed(calls[state.call].conf)),
-                             states.size());
+  const auto [known, is_new] = by_digest_.try_emplace(
+      scenarios::digest(packed(state.image) + packed(state.crash) + packed(calls[state.call].conf)),
+      states.size());
   state.flaws = flaws_of(state.image, cached);
   (is_new ? states.emplace_back() : states[known->second]) = std::move(state);
 }

@@ -5,7 +5,6 @@
 
 #include <ranges>
 
-#include "tools/batch/runs.hpp"
 #include "tools/sweep/crash_states.hpp"
 #include "tools/sweep/line_shape.hpp"
 #include "tools/sweep/state_choice.hpp"
@@ -53,16 +52,14 @@ class Sweep {
     const CrashState& healthy = healthiest();
     WarmRecovery recovery(present(taken_.recovery_jvm), taken_.contents, input_for(healthy));
     known_.insert_range(recovery.first().line_shapes);
-    if (::getenv("SWEEP_STATS")) fmt::print(stderr, "warm at {} ms: {} {}\n", own_cpu_used().count_ms(), recovery.first().symptom, recovery.first().text);
     StateChoice choice(traits());
-    const std::int64_t most = ::getenv("SWEEP_MAX") ? atoi(::getenv("SWEEP_MAX")) :
+    const std::int64_t most =
         taken_.has_timer_wheel ? kRecoveriesWithTimerWheelMax : kRecoveriesMax;
     for (; result_.recovered < most; ++result_.recovered) {
       const std::optional<std::size_t> index = choice.next();
       if (!index) break;
       const CrashState& state = taken_.states[*index];
       const Recovered recovered = recovery.recover(input_for(state));
-      if (::getenv("SWEEP_STATS")) fmt::print(stderr, "{} ms: {} {} #{} {}: {} {}\n", own_cpu_used().count_ms(), name_of(state.crash), taken_.calls[state.call].situation, taken_.calls[state.call].point.occurrence, state.first.size(), recovered.symptom, recovered.text);
       if (take(state, recovered)) choice.reward();
     }
     for (const auto& [kind, plan] : examples_)
@@ -128,8 +125,9 @@ class Sweep {
       return news > 0;
     }
     ++result_.suspicious[recovered.symptom];
-    const std::string kind = fmt::format("{} {} {}", recovered.symptom,
-                                         line_shape(without_paths(recovered.text)), name_of(state.crash));
+    const std::string kind =
+        fmt::format("{} {} {}", recovered.symptom, line_shape(without_paths(recovered.text)),
+                    name_of(state.crash));
     faults::Plan& example = examples_[kind];
     if (example.faults.empty() || plan.faults.size() < example.faults.size())
       example = std::move(plan);
@@ -149,7 +147,6 @@ class Sweep {
 SweepResult sweep(const std::function<void(const scenarios::RunMeans&)>& make_run,
                   const GuaranteesOf& guarantees_of, const std::set<std::string>& known_line_shapes,
                   std::size_t faults_before) {
-  const Duration before = own_cpu_used();
   CrashStates taken([&](const faults::Plan& plan) {
     return plan.faults.size() > faults_before && guarantees_of(plan).applies;
   });
@@ -159,7 +156,6 @@ SweepResult sweep(const std::function<void(const scenarios::RunMeans&)>& make_ru
   result.calls = taken.calls_seen;
   result.states = std::ssize(taken.states);
   result.obstacle = taken.obstacle;
-  if (::getenv("SWEEP_STATS")) fmt::print(stderr, "run {} ms, {} calls, {} taken, {} states\n", (own_cpu_used() - before).count_ms(), taken.calls_seen, taken.calls.size(), taken.states.size());
   try {
     if (!taken.states.empty() && !taken.history.sends.empty())
       Sweep(taken, guarantees_of, known_line_shapes, result).run();

@@ -22,15 +22,16 @@ namespace drydock::cli {
 
 // What the settings guarantee for a run with some plan.
 struct Guarantees {
-  bool applies = true;         // If it is false, the run's checks are too strict for this plan.
-  bool keeps_acked = false;    // A store keeps all that its broker has acknowledged.
+  bool applies = true;           // If it is false, the run's checks are too strict for this plan.
+  bool keeps_acked = false;      // A store keeps all that its broker has acknowledged.
   bool keeps_delivered = false;  // It keeps all that a consumer has received.
 };
 using GuaranteesOf = std::function<Guarantees(const faults::Plan&)>;
 
 struct SweptState {
-  // States of one kind have the same symptom, its description without numbers and paths, and the same kinds
-  // of their last two crashes. It begins with the symptom, and is empty for an intact state.
+  // States of one kind have the same symptom, its description without numbers and paths, and the
+  // same kinds of their last two crashes. It begins with the symptom, and is empty for an intact
+  // state.
   std::string kind;
   faults::Plan plan;  // With the seed of the swept run, it leads to this state.
 };
@@ -40,7 +41,7 @@ struct SweepResult {
   std::int64_t states = 0;  // Equal ones count once.
   std::int64_t recovered = 0;
   std::map<std::string, std::int64_t> suspicious;  // By their symptom.
-  std::vector<SweptState> examples;  // One for each kind of suspicious state.
+  std::vector<SweptState> examples;                // One for each kind of suspicious state.
   std::set<std::string> new_line_shapes;
   // The intact state with the most new kinds of line, if there is one.
   std::optional<SweptState> most_unusual;

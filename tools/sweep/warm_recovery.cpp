@@ -61,7 +61,6 @@ class RecoveryNode final : public scenarios::TracedNode {
     if (scenarios::is_about_collection(line)) {
       if (line.contains("(Allocation Failure)")) program_->delay_waker();
     } else if (!line.starts_with(kAnswerPrefix)) {
-      if (::getenv("SWEEP_DEBUG")) fmt::print(stderr, "  | {}\n", line.substr(0, 220));
       if (!line.starts_with('\t')) answer.line_shapes.insert(line_shape(line));
       if (line.starts_with("ERROR ") || line.starts_with("WARN ")) last_complaint_ = line;
     } else if (const std::string words = line.substr(kAnswerPrefix.size()); words == "end") {
@@ -145,7 +144,8 @@ class ImageWriter {
     const Result<void> resized = co_await file->truncate(worker_, stored.size);
     ENSURE(resized);
     for (const auto [page, content] : stored.pages)
-      co_await put(*file, page * sim::kPageBytes, contents_.all()[static_cast<std::size_t>(content)]);
+      co_await put(*file, page * sim::kPageBytes,
+                   contents_.all()[static_cast<std::size_t>(content)]);
   }
 
   FileSystem& files_;
@@ -153,7 +153,8 @@ class ImageWriter {
   const PageContents& contents_;
 };
 
-Task<void> replace_files(Context& context, const PageContents& contents, const RecoveryInput* input) {
+Task<void> replace_files(Context& context, const PageContents& contents,
+                         const RecoveryInput* input) {
   ImageWriter writer(context, contents);
   co_await writer.clear("");
   if (input != nullptr) co_await writer.write(*input);

@@ -28,7 +28,8 @@ class WarmRecovery {
  public:
   // Starts the JVM, and recovers `healthy` in it. `contents` must outlive this object, and the
   // process must have no other traced program. Throws std::runtime_error.
-  WarmRecovery(sim::traced::Options jvm, const PageContents& contents, const RecoveryInput& healthy);
+  WarmRecovery(sim::traced::Options jvm, const PageContents& contents,
+               const RecoveryInput& healthy);
   ~WarmRecovery();
   WarmRecovery(const WarmRecovery&) = delete;
   WarmRecovery& operator=(const WarmRecovery&) = delete;
