@@ -134,7 +134,9 @@ void RunDatabase::add(const std::vector<ExploredRun>& runs,
       // A seed is unique within an exploration, so the runs that are derived from it need others.
       const std::string exploration =
           run.derived == 0 ? exploration_ : exploration_ + "." + std::to_string(run.derived);
-      if (run.derived > 0) query("INSERT OR IGNORE INTO explorations SELECT ?, started, drydock, subject, shard "
+      if (run.derived > 0)
+        query(
+            "INSERT OR IGNORE INTO explorations SELECT ?, started, drydock, subject, shard "
             "FROM explorations WHERE exploration = ?",
             {exploration, exploration_});
       execute(row, exploration, static_cast<std::int64_t>(run.drawn.trial.seed), run.drawn.drill,

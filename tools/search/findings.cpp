@@ -57,25 +57,26 @@ bool loss_begins_file(const reports::RunResult& run, const scenarios::Cell& cell
 }
 
 // A damaged queue also keeps deferred messages from their topics, although the log has them.
-// Returns their number if nothing else is missing from the log, and otherwise 0.
-std::int64_t held_back_by_queues(const reports::RunResult& run, const scenarios::Drill& drill) {
-  const auto is_deferred = [&drill](const std::string& topic) {
-    return !deferred_kind_in(topic, drill).empty();
-  };
-  std::int64_t held = 0;
-  for (const reports::Account& account : run.accounts)
-    held += is_deferred(account.topic) ? account.lost : 0;
-  for (const reports::LostMessage& lost : run.loss.lost)
-    held -= lost.in_log_at >= 0 && is_deferred(lost.queue.substr(0, lost.queue.rfind('/'))) ? 1 : 0;
-  const std::int64_t in_log = run.loss.lost_in_log();
-  return in_log > 0 && held == std::ssize(run.loss.lost) - in_log ? held : 0;
+// Returns true if a queue is damaged, and the log has every lost message that is not deferred.
+bool only_queues_are_damaged(const reports::RunResult& run, const scenarios::Drill& drill) {
+  std::map<std::string, std::int64_t> not_in_log;  // Each group of a topic has the same count.
+  for (const reports::Account& account : run.accounts) {
+    if (deferred_kind_in(account.topic, drill).empty()) not_in_log[account.topic] = account.lost;
+  }
+  if (run.accounts.empty() || run.loss.lost_in_log() == 0) return false;
+  for (const reports::LostMessage& lost : run.loss.lost) {
+    const auto topic = not_in_log.find(lost.queue.substr(0, lost.queue.rfind('/')));
+    if (lost.in_log_at >= 0 && topic != not_in_log.end()) --topic->second;
+  }
+  return std::ranges::all_of(not_in_log, [](const auto& topic) { return topic.second == 0; });
 }
 
 // The usual causes of a loss are guessed from the faults, of which these runs have too many.
 JarFindings store_losses(const reports::RunResult& run, const scenarios::Drill& drill,
                          const scenarios::Cell& cell) {
   const reports::LossReport& loss = run.loss;
-  const std::int64_t unqueued = loss.lost_in_log() + held_back_by_queues(run, drill);
+  const std::int64_t unqueued =
+      only_queues_are_damaged(run, drill) ? std::ssize(loss.lost) : loss.lost_in_log();
   JarFindings found;
   for (const auto& [symptom, count] :
        {std::pair(symptom_of(Cause::log_damaged), std::ssize(loss.lost) - unqueued),

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <numeric>
 #include <ranges>
 
 #include "engine/config/release_keys.hpp"
@@ -12,6 +11,7 @@
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/world_sim/scenario_loading.hpp"
 #include "scenarios/world_sim/testbed.hpp"
+#include "tools/sweep/varied_choice.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -84,12 +84,17 @@ std::vector<std::size_t> turns_of(const RealPlans& plans, std::size_t clusters) 
 }
 
 // Returns a seed with which the campaign draws the cell of this turn. A short search has few turns,
-// so they stride through the matrix by about the golden ratio, which soon meets each value.
+// so each takes the cell whose values have been used least.
 std::uint64_t seed_for_cell(const scenarios::Campaign& campaign,
                             const std::vector<scenarios::Cell>& cells, std::uint64_t turn) {
-  std::size_t stride = cells.size() * 382 / 1000;
-  while (std::gcd(stride, cells.size()) != 1) ++stride;
-  const reports::CellId& wanted = cells[turn * stride % cells.size()].id;
+  std::vector<std::vector<std::string>> values;
+  for (const scenarios::Cell& cell : cells | std::views::reverse) {
+    values.emplace_back();
+    for (const auto& [axis, value] : cell.id) values.back().push_back((axis + "=").append(value));
+  }
+  VariedChoice choice(values);
+  for (std::uint64_t earlier = 0; earlier < turn % cells.size(); ++earlier) choice.next();
+  const reports::CellId& wanted = cells[cells.size() - 1 - present(choice.next())].id;
   RandomStream random(turn, "sweep-cell");
   for (;;) {
     if (const std::uint64_t seed = random.next(); campaign.cell_of(seed).id == wanted) return seed;

@@ -107,10 +107,11 @@ std::vector<ExploredRun> SweepGuide::derive(std::span<const ExploredRun> round,
     auto result = unpacked<SweepResult>(run.outcome.details);
     line_shapes_.merge(result.new_line_shapes);
     for (SweptState& example : result.examples) {
-      const std::string name = example.kind + " " + run.drawn.drill;
-      Kind& kind = kinds_[name];
-      if (!is_due(++kind.sweeps, kind.has_repeated)) continue;
-      repetitions_[id_of(runs.emplace_back(derived_from(run, std::move(example.plan))))] = name;
+      Kind& kind = kinds_[example.kind];
+      if (!is_due(++kind.sweeps, kind.has_repeated) || (!search_continues && kind.has_repeated))
+        continue;
+      runs.push_back(derived_from(run, std::move(example.plan)));
+      repetitions_[id_of(runs.back())] = example.kind;
     }
     if (run.derived > 0) continue;
     ++seeds_since_second_sweep_;

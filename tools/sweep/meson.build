@@ -1,7 +1,7 @@
 search_sources += files(
   'crash_states.cpp',
-  'state_choice.cpp',
   'store_image.cpp',
   'sweep.cpp',
+  'varied_choice.cpp',
   'warm_recovery.cpp',
 )

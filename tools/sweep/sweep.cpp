@@ -7,7 +7,7 @@
 
 #include "tools/sweep/crash_states.hpp"
 #include "tools/sweep/line_shape.hpp"
-#include "tools/sweep/state_choice.hpp"
+#include "tools/sweep/varied_choice.hpp"
 #include "tools/sweep/warm_recovery.hpp"
 
 namespace drydock::cli {
@@ -34,6 +34,15 @@ std::string_view earlier_crash_in(const faults::Plan& plan) {
   return has(FaultKind::host_power_loss) || has(FaultKind::host_panic) ? "power loss" : "kill";
 }
 
+// Returns those of the settings that select other code for the recovery.
+std::string kind_of_store(const std::string& conf) {
+  std::string kind;
+  for (const char* const setting :
+       {"enableDLegerCommitLog=true", "enableControllerMode=true", "storeType=defaultRocksDB"})
+    kind += conf.contains(setting) ? setting : "";
+  return kind;
+}
+
 std::string without_paths(std::string_view text) {
   std::string rest;
   for (const auto word : std::views::split(text, ' ')) {
@@ -52,7 +61,7 @@ class Sweep {
     const CrashState& healthy = healthiest();
     WarmRecovery recovery(present(taken_.recovery_jvm), taken_.contents, input_for(healthy));
     known_.insert_range(recovery.first().line_shapes);
-    StateChoice choice(traits());
+    VariedChoice choice(traits());
     const std::int64_t most =
         taken_.has_timer_wheel ? kRecoveriesWithTimerWheelMax : kRecoveriesMax;
     for (; result_.recovered < most; ++result_.recovered) {
@@ -62,8 +71,10 @@ class Sweep {
       const Recovered recovered = recovery.recover(input_for(state));
       if (take(state, recovered)) choice.reward();
     }
+    const std::string store = kind_of_store(taken_.confs.front());
     for (const auto& [kind, plan] : examples_)
-      result_.examples.push_back({fmt::format("{} {}", kind, earlier_crash_in(plan)), plan});
+      result_.examples.push_back(
+          {fmt::format("{} {} {}", kind, earlier_crash_in(plan), store), plan});
   }
 
  private:

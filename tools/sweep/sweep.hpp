@@ -4,7 +4,7 @@
 //   sweep          the whole of one sweep (this file)
 //   crash_states   the file calls of the run, and the states that crashes there would leave
 //   store_image    the files of a store after a kill or a power loss
-//   state_choice   which states are recovered first
+//   varied_choice  which states are recovered first
 //   warm_recovery  the recoveries, in copies of one JVM
 //   line_shape     the kinds of log line
 #pragma once
@@ -29,9 +29,9 @@ struct Guarantees {
 using GuaranteesOf = std::function<Guarantees(const faults::Plan&)>;
 
 struct SweptState {
-  // States of one kind have the same symptom, its description without numbers and paths, and the
-  // same kinds of their last two crashes. It begins with the symptom, and is empty for an intact
-  // state.
+  // States of one kind agree in their symptom, its description without numbers and paths, their
+  // last two crashes, and their kind of store. It begins with the symptom. An intact state has
+  // none.
   std::string kind;
   faults::Plan plan;  // With the seed of the swept run, it leads to this state.
 };

@@ -128,8 +128,8 @@ class ServerEvents {
   bool logs_slave_role_ = false;
   const ControllerConfiguration* controller_;  // Null unless the server is a controller.
   std::uint16_t port_ = 0;
-  std::optional<LogFollower> follower_;   // Set when the recovery has ended.
-  std::optional<EntryFollower> entries_;  // In DLedger mode, it replaces `follower_`.
+  std::optional<LogFollower> follower_;     // Set when the recovery has ended.
+  std::optional<EntryFollower> entries_;    // In DLedger mode, it replaces `follower_`.
   std::int64_t first_recovered_entry_ = 0;  // The position at which DLedger began its recovery.
   std::int64_t term_ = 0;
   MonotonicTime next_transfer_;

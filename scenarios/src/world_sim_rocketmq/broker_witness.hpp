@@ -24,7 +24,8 @@ class BrokerWitness {
   virtual void starts(const BrokerStart& start) = 0;
   // The broker is about to make one of faults::kFileCalls. A fault at that crash point would begin
   // in this state.
-  virtual void calls_file(const std::string& broker, std::string_view call, std::string_view path) = 0;
+  virtual void calls_file(const std::string& broker, std::string_view call,
+                          std::string_view path) = 0;
 
  protected:
   ~BrokerWitness() = default;

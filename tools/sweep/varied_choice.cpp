@@ -1,10 +1,10 @@
-#include "tools/sweep/state_choice.hpp"
+#include "tools/sweep/varied_choice.hpp"
 
 #include <cstdint>
 
 namespace drydock::cli {
 
-StateChoice::StateChoice(const std::vector<std::vector<std::string>>& traits)
+VariedChoice::VariedChoice(const std::vector<std::vector<std::string>>& traits)
     : is_chosen_(traits.size()) {
   std::map<std::string, std::size_t> numbers;
   for (const std::vector<std::string>& names : traits) {
@@ -15,17 +15,17 @@ StateChoice::StateChoice(const std::vector<std::vector<std::string>>& traits)
   uses_.resize(numbers.size());
 }
 
-std::optional<std::size_t> StateChoice::next() {
+std::optional<std::size_t> VariedChoice::next() {
   constexpr std::int64_t kWorthOfUnused = 1 << 20;
   std::optional<std::size_t> best;
   std::int64_t best_worth = -1;
-  for (std::size_t state = 0; state < traits_.size(); ++state) {
-    if (is_chosen_[state]) continue;
+  for (std::size_t candidate = 0; candidate < traits_.size(); ++candidate) {
+    if (is_chosen_[candidate]) continue;
     std::int64_t worth = 0;
-    for (const std::size_t trait : traits_[state])
+    for (const std::size_t trait : traits_[candidate])
       worth += kWorthOfUnused / (1 + uses_[trait]) / (1 + uses_[trait]);
     if (worth <= best_worth) continue;
-    best = state;
+    best = candidate;
     best_worth = worth;
   }
   if (!best) return best;
@@ -35,7 +35,7 @@ std::optional<std::size_t> StateChoice::next() {
   return best;
 }
 
-void StateChoice::reward() {
+void VariedChoice::reward() {
   for (const std::size_t trait : traits_.at(latest_)) uses_[trait] /= 2;
 }
 
