@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "engine/config/release_keys.hpp"
+#include "engine/types/present.hpp"
 #include "faults/nemesis/jar_episodes.hpp"
 #include "scenarios/src/drill/beginning.hpp"
 #include "scenarios/src/experiment/message_kinds.hpp"
@@ -94,7 +95,8 @@ std::uint64_t seed_for_cell(const scenarios::Campaign& campaign,
   }
   VariedChoice choice(values);
   for (std::uint64_t earlier = 0; earlier < turn % cells.size(); ++earlier) choice.next();
-  const reports::CellId& wanted = cells[cells.size() - 1 - present(choice.next())].id;
+  const std::optional<std::size_t> chosen = choice.next();
+  const reports::CellId& wanted = cells[cells.size() - 1 - present(chosen)].id;
   RandomStream random(turn, "sweep-cell");
   for (;;) {
     if (const std::uint64_t seed = random.next(); campaign.cell_of(seed).id == wanted) return seed;
