@@ -26,6 +26,10 @@ constexpr const char* kUnsweptCrashes = "crashes in runs without a sweep";
 constexpr std::string_view kSuspiciousStates = "sweep suspicious: ";
 constexpr std::string_view kIncompleteSweep = "sweep incomplete: ";
 
+// The first sweeps are short, so that a short search sees several clusters.
+constexpr int kQuickSweeps = 8;
+constexpr std::int64_t kQuickRecoveries = 150;
+constexpr std::int64_t kThoroughRecoveries = 600;
 // At first nearly every sweep logs something new, but other clusters are worth more then.
 constexpr int kSeedsPerSecondSweep = 4;
 
@@ -73,7 +77,9 @@ std::string SweepGuide::sweep_of(const ExploredRun& run,
                                  const GuaranteesOf& guarantees_of) const {
   // The states before the last crash of a derived run belong to the sweep that has led to it.
   const std::size_t faults_before = run.derived == 0 ? 0 : run.drawn.trial.plan.faults.size();
-  return packed(sweep(make_run, guarantees_of, line_shapes_, faults_before));
+  const std::int64_t recoveries =
+      swept_seeds_ < kQuickSweeps ? kQuickRecoveries : kThoroughRecoveries;
+  return packed(sweep(make_run, {guarantees_of, line_shapes_, faults_before, recoveries}));
 }
 
 void SweepGuide::count(const ExploredRun& run, SearchWorld::Coverage& counts) const {
@@ -114,6 +120,7 @@ std::vector<ExploredRun> SweepGuide::derive(std::span<const ExploredRun> round,
       repetitions_[id_of(runs.back())] = example.kind;
     }
     if (run.derived > 0) continue;
+    ++swept_seeds_;
     ++seeds_since_second_sweep_;
     if (result.most_unusual && search_continues &&
         seeds_since_second_sweep_ >= kSeedsPerSecondSweep) {

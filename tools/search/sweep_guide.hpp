@@ -37,6 +37,7 @@ class SweepGuide {
   std::map<std::string, Kind> kinds_;
   std::map<RunId, std::string> repetitions_;  // The value is the kind of the repeated state.
   std::map<std::uint64_t, std::int64_t> derived_runs_;  // By their seed.
+  std::int64_t swept_seeds_ = 0;
   int seeds_since_second_sweep_ = 0;
 };
 

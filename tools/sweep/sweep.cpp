@@ -15,10 +15,8 @@ namespace {
 
 using faults::FaultKind;
 
-// The recoveries of a sweep take about as long as its run and the start of its JVM. The timer
-// wheel makes each of them several times as slow.
-constexpr std::int64_t kRecoveriesMax = 150;
-constexpr std::int64_t kRecoveriesWithTimerWheelMax = 30;
+// The timer wheel makes a recovery about so many times as slow.
+constexpr std::int64_t kCostOfTimerWheel = 5;
 
 // This is a usual time for a start. The delayed messages of the generated loads are due by then.
 constexpr Duration kRestartTime = Duration::s(8);
@@ -53,9 +51,8 @@ std::string without_paths(std::string_view text) {
 
 class Sweep {
  public:
-  Sweep(const CrashStates& taken, const GuaranteesOf& guarantees_of,
-        const std::set<std::string>& known_line_shapes, SweepResult& result)
-      : taken_(taken), guarantees_of_(guarantees_of), known_(known_line_shapes), result_(result) {}
+  Sweep(const CrashStates& taken, const SweepOptions& options, SweepResult& result)
+      : taken_(taken), options_(options), known_(options.known_line_shapes), result_(result) {}
 
   void run() {
     const CrashState& healthy = healthiest();
@@ -63,7 +60,7 @@ class Sweep {
     known_.insert_range(recovery.first().line_shapes);
     VariedChoice choice(traits());
     const std::int64_t most =
-        taken_.has_timer_wheel ? kRecoveriesWithTimerWheelMax : kRecoveriesMax;
+        options_.recoveries / (taken_.has_timer_wheel ? kCostOfTimerWheel : 1);
     for (; result_.recovered < most; ++result_.recovered) {
       const std::optional<std::size_t> index = choice.next();
       if (!index) break;
@@ -104,7 +101,7 @@ class Sweep {
 
   RecoveryInput input_for(const CrashState& state) const {
     const CallMoment& call = taken_.calls[state.call];
-    const Guarantees guarantees = guarantees_of_(taken_.plan_for(state));
+    const Guarantees guarantees = options_.guarantees_of(taken_.plan_for(state));
     std::string messages;
     for (const reports::SendRecord& send : taken_.history.sends) {
       if (send.invoked_ns > call.time_ns) break;
@@ -146,7 +143,7 @@ class Sweep {
   }
 
   const CrashStates& taken_;
-  const GuaranteesOf& guarantees_of_;
+  const SweepOptions& options_;
   std::set<std::string> known_;
   SweepResult& result_;
   std::map<std::string, faults::Plan> examples_;  // By their kind, without the earlier crash.
@@ -156,10 +153,9 @@ class Sweep {
 }  // namespace
 
 SweepResult sweep(const std::function<void(const scenarios::RunMeans&)>& make_run,
-                  const GuaranteesOf& guarantees_of, const std::set<std::string>& known_line_shapes,
-                  std::size_t faults_before) {
-  CrashStates taken([&](const faults::Plan& plan) {
-    return plan.faults.size() > faults_before && guarantees_of(plan).applies;
+                  const SweepOptions& options) {
+  CrashStates taken([&options](const faults::Plan& plan) {
+    return plan.faults.size() > options.faults_before && options.guarantees_of(plan).applies;
   });
   make_run({.at_start = std::bind_front(&CrashStates::begin, &taken),
             .at_end = [&taken](scenarios::SimRun& /*run*/) { taken.end(); }});
@@ -168,8 +164,7 @@ SweepResult sweep(const std::function<void(const scenarios::RunMeans&)>& make_ru
   result.states = std::ssize(taken.states);
   result.obstacle = taken.obstacle;
   try {
-    if (!taken.states.empty() && !taken.history.sends.empty())
-      Sweep(taken, guarantees_of, known_line_shapes, result).run();
+    if (!taken.states.empty() && !taken.history.sends.empty()) Sweep(taken, options, result).run();
   } catch (const std::runtime_error& error) {
     result.obstacle = error.what();
   }

@@ -48,10 +48,15 @@ struct SweepResult {
   std::string obstacle;  // If it is not empty, the sweep is incomplete for this reason.
 };
 
-// Makes a run from a cold start with the given means, and recovers its crash states. Of those, it
-// takes only the ones that follow `faults_before` faults or more.
+struct SweepOptions {
+  GuaranteesOf guarantees_of;
+  std::set<std::string> known_line_shapes;
+  std::size_t faults_before = 0;  // It takes only the states that follow so many faults, or more.
+  std::int64_t recoveries = 0;    // With the timer wheel, it makes a fifth of them.
+};
+
+// `make_run` makes the run from a cold start, with the given means.
 SweepResult sweep(const std::function<void(const scenarios::RunMeans&)>& make_run,
-                  const GuaranteesOf& guarantees_of, const std::set<std::string>& known_line_shapes,
-                  std::size_t faults_before);
+                  const SweepOptions& options);
 
 }  // namespace drydock::cli
