@@ -79,7 +79,7 @@ class Scheduler : public Injector {
     Moment look;                   // Reads a gauge.
     std::vector<std::string> hit;  // Hosts or processes.
     std::vector<Undo> undo;
-    std::vector<Meter> meters;  // Each returns its gain since the fault began.
+    std::vector<Meter> meters;       // Each returns its gain since the fault began.
     std::uint64_t incarnations = 0;  // How many have been offered its crash point.
   };
 

@@ -26,27 +26,26 @@ def sweep(session, *words):
     return counts
 
 
+def repeated(session, defect):
+    """Returns the last fault and the repro of each repetition that has found this defect."""
+    sql = f"SELECT repro FROM runs WHERE exploration LIKE '%.%' AND signature = 'known/{defect}'"
+    return [(json.loads(repro)["scenario"]["faults"]["plan"][-1], repro) for (repro,) in query(session, sql)]
+
+
 def swept_finding(session):
     """4.9.4 does not start with an empty last file (apache/rocketmq#6904)."""
-    counts = sweep(session, "--rocketmq", "4.9.4", "--mode", "single", "--kinds", "ordinary")
+    path = drill(
+        session, conf={"a": {"mappedFileSizeCommitLog": 65536}}, load={"producers": {"p": {"rate": "20/s"}}}
+    )
+    counts = sweep(session, path, "--rocketmq", "4.9.4")
     session.check("some states do not start", "sweep suspicious: failed-start" in counts, str(counts))
     session.check("each example repeats", "sweep not repeated" not in counts, str(counts))
-    rows = query(
-        session, "SELECT repro FROM runs WHERE exploration LIKE '%.%' AND signature = 'known/empty-last-file'"
-    )
-    crashes = [json.loads(repro)["scenario"]["faults"]["plan"][-1] for (repro,) in rows]
-    session.check(
-        "a kill before a resize is among them",
-        any(
-            crash["do"] == "process.kill" and crash["when"]["crash_point"].startswith("file.resize:")
-            for crash in crashes
-        ),
-        str(crashes),
-    )
-    second = [repro for (repro,), crash in zip(rows, crashes, strict=True) if "incarnation" in crash["when"]]
-    session.check("and so is a second crash", bool(second), str(crashes))
-    (session.folder / "second.json").write_text(second[0])
-    session.expect("it replays from a cold start", ["replay", "second.json"], 1, EQUAL)
+    kills = [found for found in repeated(session, "empty-last-file") if found[0]["do"] == "process.kill"]
+    session.check("a kill is among them", len(kills) == 1, str(query(session, "SELECT note FROM runs")))
+    crash, repro = kills[0]
+    session.check("before a resize", crash["when"]["crash_point"].startswith("file.resize:"), str(crash))
+    (session.folder / "kill.json").write_text(repro)
+    session.expect("it replays from a cold start", ["replay", "kill.json"], 1, EQUAL)
     trend = session.run("runs", "runs.db", "--trend").stdout
     session.check("the trend shows one exploration", len(trend.splitlines()) == 2, trend)
 
@@ -74,7 +73,8 @@ def seeded_damage(session):
         ("delayed-lost", {"messageDelayLevel": "1s 5s 1m"}, plain | {"delay_level": 3}, {}),
         ("timed-lost", {"timerWheelEnable": "true"}, plain | {"delay": "60 s"}, {}),
     ):
-        path = drill(session, conf={"a": SYNC | conf}, load={"producers": {"p": producer}}, **keys)
+        load = {"producers": {"p": producer}, "consumers": {"c": {}}}
+        path = drill(session, conf={"a": SYNC | conf}, load=load, **keys)
         counts = sweep(session, path, "--rocketmq", "5.5.1")
         session.check(f"it suspects {symptom}", f"sweep suspicious: {symptom}" in counts, str(counts))
         if symptom != "not-in-log":
@@ -85,10 +85,14 @@ def seeded_damage(session):
 
 
 def past_defects(session):
-    """In 5.2.0, consumers read unflushed messages, and the checkpoint passes unflushed queues."""
-    counts = sweep(session, "--rocketmq", "5.2.0", "--mode", "single", "--kinds", "ordinary")
-    session.check("it suspects delivered-gone", "sweep suspicious: delivered-gone" in counts, str(counts))
-    counts = sweep(session, "--rocketmq", "5.1.0", "--mode", "dledger", "--first-seed", 4)
+    counts = sweep(session, "--rocketmq", "5.2.0", "--mode", "single")
+    session.check(
+        "consumers read unflushed messages", bool(repeated(session, "consumers-pass-flush")), str(counts)
+    )
+    crashes = [crash for crash, _ in repeated(session, "unflushed-tail")]
+    is_second = bool(crashes) and all("incarnation" in crash["when"] for crash in crashes)
+    session.check("a second crash loses flushed messages", is_second, str(crashes))
+    sweep(session, "--rocketmq", "5.1.0", "--mode", "dledger", "--first-seed", 4)
     found = {name for (name,) in query(session, "SELECT signature FROM runs")}
     session.check("a DLedger broker loses queue entries", "known/dledger-queue-gaps" in found, str(found))
     session.check("its unflushed entries are excused", "new/not-in-log" not in found, str(found))

@@ -63,6 +63,9 @@ class LogFollower {
   // file until copies overwrite them, so those that the host `writer` has stored are ignored. A
   // later record can name that host too, because a released message keeps its first store host.
   void truncate(std::int64_t end, std::uint32_t writer);
+  // A recovery can reject a record that looks whole here, such as one with torn properties. Call
+  // this first, so that `drop_overwritten_records` notices when another record replaces it.
+  void expect_leftovers() { first_truncated_ = LogFollower(*this).next(); }
   void accept_every_writer() { stale_.clear(); }
   // Returns to `end` if records that were truncated have been read again, and ignores them from now
   // on. Returns false if there is no need.

@@ -204,6 +204,7 @@ void ServerEvents::take_store_line(std::string_view line) {
                              store.mapped_file_size_commit_log};
     follower_.emplace(log, leading_number(*rest),
                       clock_error_of(drill_of(all_.experiment, all_.cell), all_.cell).count_ms());
+    if (!store.dledger && !watcher_.files_may_block()) follower_->expect_leftovers();
     if (store.dledger) follow_entries(log, leading_number(*rest));
     add(EventName::store_recovery_finished, end_of_log());
   }
