@@ -87,8 +87,8 @@ def shards(session):
 
 
 def found_defects(session):
-    """docs/evidence/jar-search.md has these losses on Linux."""
-    for name in ("zero-entry", "recovered-queues"):
+    """docs/evidence/jar-search.md says which of these losses were also seen on Linux."""
+    for name in ("zero-entry", "recovered-queues", "queue-flush-one-file"):
         runs = run(session, f"{name} meets its expectations", [f"rocketmq/{name}"], 0)
         session.check("it loses messages", runs[0]["metrics"]["acked_loss"] > 0)
     run(session, "retry-lost loses retries", ["rocketmq/retry-lost"], 0)

@@ -59,5 +59,16 @@ TEST_F(TruncatedSlaveTest, AnOldRecordAfterANewOneDoesNotCount) {
   EXPECT_FALSE(follower.drop_overwritten_records());
 }
 
+TEST_F(TruncatedSlaveTest, ANewRecordReplacesOneThatARecoveryHasRejected) {
+  LogFollower restarted({*this, "commitlog", kFileBytes}, cut, 0);
+  restarted.expect_leftovers();
+  while (restarted.next()) {
+  }
+  const std::int64_t end = write(cut, 9, 1'000);
+  EXPECT_TRUE(restarted.drop_overwritten_records());
+  EXPECT_TRUE(restarted.next());
+  EXPECT_EQ(restarted.end(), end);
+}
+
 }  // namespace
 }  // namespace drydock::scenarios

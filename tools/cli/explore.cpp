@@ -131,7 +131,7 @@ int finish(const ExploreOptions& options, const SearchWorld& world, const Explor
   if (interrupts.interrupted()) return kInterrupted;
   reports::Brief brief{.judgement = reports::judge({world.facts})};
   const reports::Status status = report.status({options.excluded});
-  const std::optional<reports::Judgement> own = world.judgement(report);
+  const std::optional<reports::Judgement> own = world.judgement(report, coverage);
   if (worst(status, brief.judgement.status) == status) {
     if (!own) return exit_code(status);
     brief.judgement = *own;

@@ -18,7 +18,7 @@ constexpr std::array kRoutineLines = {"] Stats ",        "NETTY ",       "[WATER
                                       "auto-read is ",   "PERF_COUNTER", "[STORETPS]",
                                       "[PAGECACHERT]",   "load exist ",  "Failed to write response",
                                       "No new message.", "The miss op ", "checkCold",
-                                      "findPutMessage"};
+                                      "findPutMessage",  "INFO load /",  "INFO load consume"};
 constexpr std::size_t kProcessesPerShapeMax = 4;
 
 struct ParsedLogLine {

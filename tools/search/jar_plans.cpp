@@ -8,6 +8,7 @@
 #include "engine/types/present.hpp"
 #include "faults/nemesis/jar_episodes.hpp"
 #include "scenarios/src/drill/beginning.hpp"
+#include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/experiment/message_kinds.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/world_sim/scenario_loading.hpp"
@@ -101,6 +102,15 @@ std::uint64_t seed_for_cell(const scenarios::Campaign& campaign,
   for (;;) {
     if (const std::uint64_t seed = random.next(); campaign.cell_of(seed).id == wanted) return seed;
   }
+}
+
+// A sweep ends with the phase `hold`. A user's hosts can need a minute to boot, and without this it
+// would never see a recovery.
+void hold_until_restarted(scenarios::Trial& trial, const scenarios::Drill& drill,
+                          const faults::Arena& arena) {
+  const Duration boot = std::ranges::max(drill.hosts, {}, &scenarios::HostSpec::boot).boot;
+  const Duration restart = boot + scenarios::longest(drill.timing.broker_start);
+  trial.scenario.set("/phases/hold", scenarios::text_of(arena.hold + restart));
 }
 
 faults::Plan with_power_loss(faults::Plan plan) {
@@ -251,6 +261,8 @@ JarPlans::Drawn JarPlans::draw(std::uint64_t seed, int attempt, std::uint64_t nu
           std::ranges::none_of(plan.faults, faults::disturbs_delays))
         add_kinds(drawn.trial, stream("kinds"));
     }
+    if (is_swept && !built_in_)
+      hold_until_restarted(drawn.trial, plans_.cluster(cluster).drill, arena);
     if (built_in_) vary_built_in(drawn.trial, settings_.release, stream("settings"));
     return drawn;
   };

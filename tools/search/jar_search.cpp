@@ -51,7 +51,8 @@ class JarSearch final : public TracedSearch {
     return report.summary() + sweep_summary(coverage, report.cpu_time()) + cost_lines(report);
   }
 
-  std::optional<reports::Judgement> judgement(const ExplorationReport& report) const override {
+  std::optional<reports::Judgement> judgement(const ExplorationReport& report,
+                                              const Coverage& coverage) const override {
     std::map<std::string, std::int64_t> runs;
     for (const auto& [signature, group] : report.groups())
       runs[excluded_.has(signature) ? "excluded" : signature.substr(0, signature.find('/'))] +=
@@ -65,6 +66,8 @@ class JarSearch final : public TracedSearch {
           std::pair("excluded", "had an excluded finding, which can hide others")}) {
       if (runs[kind] > 0) reason += fmt::format("; {} {}", runs[kind], words);
     }
+    if (const std::int64_t sweeps = incomplete_sweeps(coverage))
+      reason += fmt::format("; {} had an incomplete sweep", sweeps);
     print_plain("\n");
     return reports::Judgement{.status = report.status(excluded_), .reason = reason + "."};
   }

@@ -70,7 +70,8 @@ class ProgramSearch final : public TracedSearch {
     return text;
   }
 
-  std::optional<reports::Judgement> judgement(const ExplorationReport& report) const override {
+  std::optional<reports::Judgement> judgement(const ExplorationReport& report,
+                                              const Coverage& /*coverage*/) const override {
     reports::Judgement judgement{
         .status = report.status(),
         .reason = fmt::format("of {}, {} passed, {} failed and {} gave no answer.",

@@ -63,34 +63,55 @@ std::string load_step(const scenarios::ProducerSpec& producer) {
 }
 
 std::string fault_step(const scenarios::FaultSpec& spec, const reports::FaultFact& fault) {
+  std::vector<std::string_view> early;
+  for (const faults::EarlyStep step : spec.parameters.first) {
+    early.emplace_back(step == faults::EarlyStep::writeback
+                           ? "written some dirty pages"
+                           : "committed the file system's journal");
+  }
+  early.erase(std::ranges::unique(early).begin(), early.end());
   std::string step =
       fmt::format("At {:.3f} s, cause {} on {}", static_cast<double>(fault.began_ns) / 1e9,
-                  fault.what(), fault.target);
+                  early.empty() ? fault.what() : fault.kind, fault.target);
   const auto* const at = std::get_if<faults::AtCrashPoint>(&spec.when);
   if (at != nullptr && at->one_in == 0) {
-    step += fmt::format(", at occurrence {} of {}", at->occurrence, point_name(*at));
-    if (at->incarnation > 1) step += fmt::format(" after restart {}", at->incarnation - 1);
+    const std::string name = point_name(*at);
+    const std::size_t colon = name.find(':');
+    step += fmt::format(", just before {} number {}", name.substr(0, colon), at->occurrence);
+    if (colon != std::string::npos)
+      step += fmt::format(" on a path with '{}'", name.substr(colon + 1));
   }
+  step += ".";
+  if (!early.empty()) step += fmt::format(" The kernel has just {}.", fmt::join(early, ", then "));
   if (fault.ended_ns > fault.began_ns)
-    step += fmt::format(", until {:.3f} s", static_cast<double>(fault.ended_ns) / 1e9);
-  return step + ".";
+    step += fmt::format(" End that at {:.3f} s.", static_cast<double>(fault.ended_ns) / 1e9);
+  return step;
 }
 
 void add_steps(const scenarios::Experiment& experiment, const reports::RunResult& run,
                TextLines& text) {
   const scenarios::Cell& cell = experiment.cells.front();
   const scenarios::Drill& drill = drill_of(experiment, cell);
-  TextLines steps = {"Start the servers with empty stores. The times below count from now."};
+  TextLines steps = {
+      "Start the servers with empty stores. The times below count from now. After each crash, boot "
+      "the host and start its servers again."};
   std::ranges::transform(drill.producers, std::back_inserter(steps), load_step);
   for (const scenarios::ConsumerSpec& consumer : drill.consumers)
-    steps.push_back(
-        fmt::format("Run the consumer {} on the topic {}.", consumer.name, consumer.topic));
+    steps.push_back(fmt::format("Read the topic {} with a consumer.", consumer.topic));
   std::multimap<std::int64_t, std::string> by_time;
   for (const auto& [spec, fault] : std::views::zip(cell.faults, run.faults)) {
     if (fault.began_ns >= 0) by_time.emplace(fault.began_ns, fault_step(spec, fault));
   }
+  for (const reports::ReplicaFacts& replica : run.replicas) {
+    for (const reports::MasterBegin& begin : replica.master_begins) {
+      if (by_time.empty() || begin.at_ns < by_time.begin()->first) continue;
+      by_time.emplace(begin.at_ns,
+                      fmt::format("Wait until {} becomes the master, at {:.3f} s.", replica.broker,
+                                  static_cast<double>(begin.at_ns) / 1e9));
+    }
+  }
   steps.append_range(by_time | std::views::values);
-  steps.emplace_back("Start each crashed server again, stop the load, and read all queues.");
+  steps.emplace_back("Stop the load, and read all queues.");
   for (const auto& [index, step] : std::views::enumerate(steps))
     text.push_back(fmt::format("  {}. {}", index + 1, step));
 }
@@ -107,7 +128,7 @@ std::vector<std::string> reproduction_text(const scenarios::Experiment& experime
       fmt::format("  RocketMQ {}{} on JDK {}, with a simulated Linux kernel and disks",
                   experiment.facts.rocketmq, is_own ? " (your own build)" : "",
                   jdk == run.platform.end() ? "unknown" : jdk->second),
-      "", "Settings, without names, addresses and paths (drill.json has the whole cluster)"};
+      "", "Settings (drill.json has the whole cluster)"};
   add_settings(experiment, text);
   text.insert(text.end(), {"", "Steps (drydock replay repro.json repeats them exactly)"});
   add_steps(experiment, run, text);

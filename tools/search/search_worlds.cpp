@@ -60,7 +60,8 @@ class ModelSearch final : public SearchWorld {
   }
 
   // For a user's cluster, it first prints the causes.
-  std::optional<reports::Judgement> judgement(const ExplorationReport& report) const override {
+  std::optional<reports::Judgement> judgement(const ExplorationReport& report,
+                                              const Coverage& /*coverage*/) const override {
     if (!options_.experiment.names_cluster() || !options_.experiment.scenario.empty())
       return std::nullopt;
     const auto known = known_causes(options_.experiment, options_.pool);

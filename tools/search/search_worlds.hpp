@@ -62,7 +62,8 @@ class SearchWorld {
   virtual std::string how_to_see(const std::string& folder) const = 0;
   virtual std::string summary(const ExplorationReport& report, const Coverage& coverage) const = 0;
   // Returns nothing if the summary and the exit status say enough.
-  virtual std::optional<reports::Judgement> judgement(const ExplorationReport& /*report*/) const {
+  virtual std::optional<reports::Judgement> judgement(const ExplorationReport& /*report*/,
+                                                      const Coverage& /*coverage*/) const {
     return std::nullopt;
   }
 

@@ -131,6 +131,13 @@ std::vector<ExploredRun> SweepGuide::derive(std::span<const ExploredRun> round,
   return runs;
 }
 
+std::int64_t incomplete_sweeps(const SearchWorld::Coverage& counts) {
+  std::int64_t sweeps = 0;
+  for (const auto& [feature, runs] : counts)
+    sweeps += feature.starts_with(kIncompleteSweep) ? runs : 0;
+  return sweeps;
+}
+
 std::string sweep_summary(const SearchWorld::Coverage& counts, Duration cpu) {
   using reports::count_text;
   using reports::counted;
@@ -154,6 +161,8 @@ std::string sweep_summary(const SearchWorld::Coverage& counts, Duration cpu) {
     if (feature.starts_with(kSuspiciousStates))
       symptoms.push_back(feature.substr(kSuspiciousStates.size()) + " " + count_text(states));
   }
+  if (symptoms.empty() && count(kRepeatedStates) + count(kUnrepeatedStates) > 0)
+    symptoms.emplace_back("the first state of a sweep");
   if (!symptoms.empty()) {
     text += line(
         "suspicious",

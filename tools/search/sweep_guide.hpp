@@ -41,6 +41,7 @@ class SweepGuide {
   int seeds_since_second_sweep_ = 0;
 };
 
+std::int64_t incomplete_sweeps(const SearchWorld::Coverage& counts);
 // Returns the lines of a search's summary about its sweeps. `cpu` is the time of the whole search.
 std::string sweep_summary(const SearchWorld::Coverage& counts, Duration cpu);
 

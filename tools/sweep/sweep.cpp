@@ -55,8 +55,11 @@ class Sweep {
       : taken_(taken), options_(options), known_(options.known_line_shapes), result_(result) {}
 
   void run() {
+    // If the JVM does not survive its first recoveries, their state is the only example.
     const CrashState& healthy = healthiest();
+    result_.examples = {{"failed-start while warming up", taken_.plan_for(healthy)}};
     WarmRecovery recovery(present(taken_.recovery_jvm), taken_.contents, input_for(healthy));
+    result_.examples.clear();
     known_.insert_range(recovery.first().line_shapes);
     VariedChoice choice(traits());
     const std::int64_t most =
@@ -68,6 +71,10 @@ class Sweep {
       const Recovered recovered = recovery.recover(input_for(state));
       if (take(state, recovered)) choice.reward();
     }
+  }
+
+  // Call this after `run`, also if that has thrown.
+  void add_examples() {
     const std::string store = kind_of_store(taken_.confs.front());
     for (const auto& [kind, plan] : examples_)
       result_.examples.push_back(
@@ -163,11 +170,14 @@ SweepResult sweep(const std::function<void(const scenarios::RunMeans&)>& make_ru
   result.calls = taken.calls_seen;
   result.states = std::ssize(taken.states);
   result.obstacle = taken.obstacle;
+  if (taken.states.empty() || taken.history.sends.empty()) return result;
+  Sweep recoveries(taken, options, result);
   try {
-    if (!taken.states.empty() && !taken.history.sends.empty()) Sweep(taken, options, result).run();
+    recoveries.run();
   } catch (const std::runtime_error& error) {
     result.obstacle = error.what();
   }
+  recoveries.add_examples();
   return result;
 }
 

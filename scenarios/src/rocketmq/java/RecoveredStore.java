@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.rocketmq.common.UtilAll;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -132,6 +133,9 @@ final class RecoveredStore {
             String symptom = words[2].equals("acked") ? "not-in-log" : "delivered-gone";
             throw new Damage(symptom, "the log lacks a message that was " + words[2] + ", at offset " + offset);
         }
+        if (UtilAll.crc32(message.getBody()) != message.getBodyCRC()) {
+            throw new Damage("corruption", "a body does not match its checksum, at offset " + offset);
+        }
         queueOf(message.getTopic(), message.getQueueId()).stored.add(words[0]);
         if (isRequired && (message.getTopic().equals(DELAYED) || message.getTopic().equals(TIMED))) {
             int id = Integer.parseInt(message.getProperty(MessageConst.PROPERTY_REAL_QUEUE_ID));
@@ -149,6 +153,7 @@ final class RecoveredStore {
             message.setQueueId(queue.id);
             message.setKeys("new");
             message.setBody(new byte[1]);
+            message.setBodyCRC(UtilAll.crc32(message.getBody()));
             message.setBornHost(new InetSocketAddress("127.0.0.1", 1));
             message.setStoreHost(message.getBornHost());
             Recovery.call(message, "setPropertiesString", MessageDecoder.messageProperties2String(message.getProperties()));
