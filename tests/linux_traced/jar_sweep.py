@@ -52,14 +52,18 @@ def swept_finding(session):
 
 def intact_stores(session):
     """A check that misreads a kind of store would find most of its states suspicious."""
-    (session.folder / "rocks.conf").write_text("storeType=defaultRocksDB\ntimerWheelEnable=false\n")
+    (session.folder / "rocks.conf").write_text(
+        "storeType=defaultRocksDB\nflushDiskType=SYNC_FLUSH\ntimerWheelEnable=false\n"
+    )
     for words in (
-        ["--conf", "rocks.conf", "--kinds", "ordinary"],
+        ["--conf", "rocks.conf", "--kinds", "transactional", "--rate", "10/s"],
         ["--mode", "single", "--kinds", "timed,delayed"],
         ["--mode", "controller", "--kinds", "ordinary"],
         ["--mode", "dledger", "--first-seed", 4],
     ):
         counts = sweep(session, "--rocketmq", "5.5.1", *words)
+        found = query(session, "SELECT note FROM runs WHERE signature = 'new/not-in-queue'")
+        session.check("no queue is misread", not found, str(found))
         suspicious = sum(count for name, count in counts.items() if "suspicious" in name)
         session.check("some of its states are intact", suspicious < counts["sweep recovered"], str(counts))
 

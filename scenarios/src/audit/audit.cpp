@@ -65,6 +65,10 @@ class Audit {
     const QueueFilesRequest files{request_.consume_queue_path, whole_entries()};
     const bool read = co_await read_queues(context_, worker_, files, names_, store_, queues);
     if (!read) co_return;
+    if (queues.empty() && store_.copies.size() > 0) {
+      const bool in_rocksdb = co_await has_queues_in_rocksdb();
+      if (in_rocksdb) count_all_as_queued();
+    }
     const bool followed = co_await follow_into_damage(queues);
     if (!followed) co_return;
     std::vector<std::int64_t> ends = ends_in_log(store_);
@@ -96,6 +100,21 @@ class Audit {
     }
     store_.note.clear();
     co_return true;
+  }
+
+  // The releases differ in the name of that directory.
+  Task<bool> has_queues_in_rocksdb() {
+    for (const char* const file : {"/CURRENT", "_rocksdb/CURRENT"}) {
+      const Result<FileInfo> found =
+          co_await context_.files.info(worker_, request_.consume_queue_path + file);
+      if (found) co_return true;
+    }
+    co_return false;
+  }
+  // Only a read through the broker can then show that an entry is missing.
+  void count_all_as_queued() {
+    for (std::size_t i = 0; i < store_.copies.size(); ++i)
+      store_.copies.update(i, [](reports::StoredCopy& copy) { copy.in_queue = copy.queue >= 0; });
   }
 
   // Configured sizes are rounded up.
