@@ -68,6 +68,7 @@ TABLE = {
     "tools/confirm": ["tools/worlds", "tools/batch"],
     "tools/remote": ["tools/support"],
     "tools/experiment": ["tools/confirm", "tools/remote"],
+    "tools/sweep": ["tools/batch"],
     "tools/search": ["tools/experiment", "tools/sweep"],
     "tools/*": ["tools/store", "tools/batch"],  # The other commands, such as tools/lint.
     "tools/cli": ["tools/*", "tools/search"],

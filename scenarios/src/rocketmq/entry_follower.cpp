@@ -39,4 +39,13 @@ std::optional<LogFollower::Record> EntryFollower::next() {
   return LogFollower::Record{position, size, record.store_ms, LogFollower::Message::in(record)};
 }
 
+EntryFollower entries_after_recovery(const CommitLogFiles& log, std::int64_t committed,
+                                     std::int64_t first_recovered, bool may_read) {
+  EntryFollower entries(log, committed);
+  while (may_read && entries.next()) {
+  }
+  if (entries.end() >= first_recovered) return entries;
+  return entries_after_recovery(log, first_recovered, first_recovered, may_read);
+}
+
 }  // namespace drydock::scenarios

@@ -31,4 +31,10 @@ class EntryFollower {
   std::vector<Seen> seen_;
 };
 
+// Returns a follower at the end of a recovered log. The broker logs only the end of the `committed`
+// entries, which is often 0 after a start. Entries before `first_recovered` need not be in the page
+// cache. Unless `may_read` is true, the follower stays at the later of the two.
+EntryFollower entries_after_recovery(const CommitLogFiles& log, std::int64_t committed,
+                                     std::int64_t first_recovered, bool may_read);
+
 }  // namespace drydock::scenarios

@@ -182,17 +182,6 @@ void ServerEvents::take_line(std::string_view line) {
   take_replication_line(line);
 }
 
-// The broker logs only the end of the committed entries, which is often 0 after a start. Entries
-// before those that the recovery has read need not be in the page cache.
-void ServerEvents::follow_entries(const CommitLogFiles& log, std::int64_t committed) {
-  for (const std::int64_t from : {committed, first_recovered_entry_}) {
-    entries_.emplace(log, from);
-    while (!watcher_.files_may_block() && entries_->next()) {
-    }
-    if (entries_->end() >= first_recovered_entry_) return;
-  }
-}
-
 // DefaultMessageStore and the class of the mapped files log these lines.
 void ServerEvents::take_store_line(std::string_view line) {
   const StoreConfiguration& store = present(broker_).store;
@@ -205,7 +194,9 @@ void ServerEvents::take_store_line(std::string_view line) {
     follower_.emplace(log, leading_number(*rest),
                       clock_error_of(drill_of(all_.experiment, all_.cell), all_.cell).count_ms());
     if (!store.dledger && !watcher_.files_may_block()) follower_->expect_leftovers();
-    if (store.dledger) follow_entries(log, leading_number(*rest));
+    if (store.dledger)
+      entries_.emplace(entries_after_recovery(log, leading_number(*rest), first_recovered_entry_,
+                                              !watcher_.files_may_block()));
     add(EventName::store_recovery_finished, end_of_log());
   }
   if (line.starts_with("INFO Begin to recover data from "))

@@ -100,7 +100,6 @@ class ServerEvents {
  private:
   void report_serving();
   void await_master(std::string_view line);
-  void follow_entries(const CommitLogFiles& log, std::int64_t committed);
   void take_store_line(std::string_view line);
   void take_replication_line(std::string_view line);
   void take_role_line(std::string_view line);
