@@ -162,7 +162,7 @@ CallMoment CrashStates::moment_of(const scenarios::Node& node, std::string_view 
       fmt::format("{}:{}", call, place_of(path, node.conf().store.store_path_root));
   // It counts as the trigger does, from the one that ran when the faults were armed.
   const auto incarnation =
-      static_cast<std::uint64_t>(node.incarnations - broker.armed_incarnation + 1);
+      static_cast<std::uint64_t>(node.incarnations - broker.armed_incarnation) + 1;
   CallMoment moment;
   moment.broker = node.index;
   moment.conf = broker.conf;
