@@ -59,7 +59,7 @@ void cut_replication(Drawing& drawing) {
   const FaultKind kind = drawing.one_of({FaultKind::net_partition, FaultKind::net_reset});
   const Member* const other = drawing.any("slave");
   Fault& fault = drawing.add(kind, drawing.broker().name);
-  fault.separation.traffic = Traffic::replication;
+  if (other != nullptr) fault.separation.traffic = Traffic::replication;
   if (other != nullptr && other != &drawing.broker() && drawing.random().chance(2, 3)) {
     fault.separation.from = Selector{Selector::By::name, other->host};
   }

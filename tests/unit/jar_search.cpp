@@ -9,6 +9,7 @@
 #include "tools/batch/exploration_report.hpp"
 #include "tools/search/findings.hpp"
 #include "tools/search/jar_plans.hpp"
+#include "tools/sweep/varied_choice.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -96,6 +97,16 @@ TEST_F(JarFindingsTest, AKnownDefectDoesNotHideUnrelatedSymptoms) {
             (FindingNames{"new/not-in-log", "known/checkpoint-ahead", "new/transaction-leaked"}));
 }
 
+TEST(VariedChoiceTest, MeetsEachTraitBeforeItRepeatsOne) {
+  VariedChoice choice({{"a", "x"}, {"a", "y"}, {"b", "x"}, {"b", "y"}});
+  EXPECT_EQ(choice.next(), 0u);
+  EXPECT_EQ(choice.next(), 3u);
+  choice.reward();  // The traits b and y count as unused again.
+  EXPECT_EQ(choice.next(), 1u);
+  EXPECT_EQ(choice.next(), 2u);
+  EXPECT_EQ(choice.next(), std::nullopt);
+}
+
 TEST(JarExclusions, APassNeedsARunThatPassesAndNoOtherFailure) {
   ExplorationReport report;
   const auto add = [&report](reports::Verdict verdict, const char* signature) {
@@ -118,7 +129,7 @@ TEST(JarPlansTest, SeedsCoverTheModesKindsAndCalls) {
   const JarPlans plans(
       options, real_modes(native_modes(kNewestRelease), kNewestRelease, *options.world, {}));
   std::set<std::string> seen;
-  for (std::uint64_t seed = 1; seed <= 60 * kSeedsPerGroup; seed += kSeedsPerGroup) {
+  for (std::uint64_t seed = 1; seed <= 400; seed += 3) {
     const scenarios::DrawnTrial drawn = plans.draw(seed);
     EXPECT_FALSE(drawn.suspended.contains(faults::Guarantee::durability)) << seed;
     const scenarios::Experiment experiment = load_trial(drawn.trial);
@@ -131,14 +142,14 @@ TEST(JarPlansTest, SeedsCoverTheModesKindsAndCalls) {
       EXPECT_FALSE(drawn.drill == "dledger" && point_name(*at).contains("commitlog")) << seed;
     }
   }
-  for (const char* name : {"single", "classic", "dledger", "controller", "delayed-reader",
-                           "timed-reader", "transactional-reader", "ordered", "popped", "retried",
-                           "file.sync", "file.rename", "file.resize"})
+  for (const char* name : {"single", "classic", "dledger", "dledger-alone", "controller",
+                           "delayed-reader", "timed-reader", "transactional-reader", "ordered",
+                           "popped", "retried", "file.sync", "file.rename", "file.resize"})
     EXPECT_TRUE(seen.contains(name)) << name;
   EXPECT_EQ(plans.draw(7).trial.drill().at(""), plans.draw(7).trial.drill().at(""));
 }
 
-TEST(JarPlansTest, MostSeedsOfAGroupHaveOneBeginningAndTheirOwnPlans) {
+TEST(JarPlansTest, UnsweptSeedsOfAGroupMostlyHaveOneBeginningAndTheirOwnPlans) {
   const ExploreOptions options{.world = &reports::kJarWorld};
   const JarPlans plans(
       options, real_modes(native_modes(kNewestRelease), kNewestRelease, *options.world, {}));
@@ -148,11 +159,11 @@ TEST(JarPlansTest, MostSeedsOfAGroupHaveOneBeginningAndTheirOwnPlans) {
   for (std::uint64_t seed = 1; seed <= kGroups * kSeedsPerGroup; ++seed) {
     const scenarios::Trial trial = plans.draw(seed).trial;
     const scenarios::Experiment experiment = load_trial(trial);
-    beginnings.insert(beginning_of(experiment, experiment.cells.front()));
+    if (!is_swept_seed(seed)) beginnings.insert(beginning_of(experiment, experiment.cells.front()));
     texts.insert(scenarios::text_of(trial.plan));
   }
   EXPECT_EQ(texts.size(), kGroups * kSeedsPerGroup);
-  EXPECT_LT(beginnings.size(), 2 * kGroups);
+  EXPECT_LT(beginnings.size(), 3 * kGroups / 2);
 }
 
 }  // namespace
