@@ -41,7 +41,7 @@ def swept_finding(session):
     session.check("some states do not start", "sweep suspicious: failed-start" in counts, str(counts))
     session.check("each example repeats", "sweep not repeated" not in counts, str(counts))
     kills = [found for found in repeated(session, "empty-last-file") if found[0]["do"] == "process.kill"]
-    session.check("a kill is among them", len(kills) == 1, str(query(session, "SELECT note FROM runs")))
+    session.check("a kill is among them", bool(kills), str(query(session, "SELECT note FROM runs")))
     crash, repro = kills[0]
     session.check("before a resize", crash["when"]["crash_point"].startswith("file.resize:"), str(crash))
     (session.folder / "kill.json").write_text(repro)

@@ -20,6 +20,7 @@ namespace {
 
 // It leaves room for a few restarts.
 constexpr Duration kJarInjectMin = Duration::s(25);
+constexpr Duration kLoadAfterRestart = Duration::s(5);
 // So many plans are drawn for a run at most, until one has the beginning of its group.
 constexpr int kFittingDrawsMax = 8;
 // The groups of each cluster take these in turn.
@@ -105,12 +106,14 @@ std::uint64_t seed_for_cell(const scenarios::Campaign& campaign,
 }
 
 // A sweep ends with the phase `hold`. A user's hosts can need a minute to boot, and without this it
-// would never see a recovery.
+// would never see a recovery. A crash at a call can wait for the restart after the previous one.
 void hold_until_restarted(scenarios::Trial& trial, const scenarios::Drill& drill,
                           const faults::Arena& arena) {
   const Duration boot = std::ranges::max(drill.hosts, {}, &scenarios::HostSpec::boot).boot;
   const Duration restart = boot + scenarios::longest(drill.timing.broker_start);
-  trial.scenario.set("/phases/hold", scenarios::text_of(arena.hold + restart));
+  const auto crashes = std::ranges::count_if(trial.plan.faults, restarts_target);
+  trial.scenario.set("/phases/hold",
+                     scenarios::text_of(arena.hold + (restart + kLoadAfterRestart) * crashes));
 }
 
 faults::Plan with_power_loss(faults::Plan plan) {
@@ -154,6 +157,12 @@ void vary_built_in(scenarios::Trial& trial, RocketMqRelease release, RandomStrea
 }
 
 }  // namespace
+
+bool restarts_target(const faults::Fault& fault) {
+  using enum faults::FaultKind;
+  return std::ranges::contains(
+      std::array{process_kill, host_power_loss, host_panic, operator_restart}, fault.kind);
+}
 
 JarPlans::JarPlans(const ExploreOptions& options,
                    const std::vector<scenarios::Experiment>& clusters)

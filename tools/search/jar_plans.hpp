@@ -11,6 +11,9 @@ namespace drydock::cli {
 // The first and the last seed of a group are swept. So each of two shards gets its share.
 constexpr bool is_swept_seed(std::uint64_t seed) { return seed % kSeedsPerGroup < 2; }
 
+// Returns true for a crash or a restart.
+bool restarts_target(const faults::Fault& fault);
+
 class JarPlans {
  public:
   JarPlans(const ExploreOptions& options, const std::vector<scenarios::Experiment>& clusters);

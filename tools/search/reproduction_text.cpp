@@ -17,7 +17,8 @@ namespace {
 using TextLines = std::vector<std::string>;
 
 constexpr auto kExpectedBySymptom = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"not-in-log", "The CommitLog keeps each acknowledged message that the settings protect."},
+    {"not-in-log",
+     "The CommitLog keeps, undamaged, each acknowledged message that the settings protect."},
     {"not-in-queue", "A consumer can pull each message that the CommitLog has."},
     {"failed-start", "The broker starts again without an operator's help."},
     {"corruption", "Each ConsumeQueue entry leads to its own record, and that record is intact."},
@@ -80,6 +81,8 @@ std::string fault_step(const scenarios::FaultSpec& spec, const reports::FaultFac
     step += fmt::format(", just before {} number {}", name.substr(0, colon), at->occurrence);
     if (colon != std::string::npos)
       step += fmt::format(" on a path with '{}'", name.substr(colon + 1));
+    if (at->incarnation > 1)
+      step += fmt::format(", counted from its restart number {}", at->incarnation - 1);
   }
   step += ".";
   if (!early.empty()) step += fmt::format(" The kernel has just {}.", fmt::join(early, ", then "));

@@ -20,6 +20,7 @@ constexpr const char* kSweptRuns = "sweep runs";
 constexpr const char* kSweptCalls = "sweep calls";
 constexpr const char* kTakenStates = "sweep states";
 constexpr const char* kRecoveredStates = "sweep recovered";
+constexpr const char* kLaterStates = "sweep recovered after a restart";
 constexpr const char* kRepeatedStates = "sweep repeated";
 constexpr const char* kUnrepeatedStates = "sweep not repeated";
 constexpr const char* kUnsweptCrashes = "crashes in runs without a sweep";
@@ -57,12 +58,10 @@ bool repeats(const std::string& kind, const scenarios::Outcome& outcome) {
 
 // Each of them makes a store recover, unless it hits another process than a broker.
 std::int64_t crashes_in(const ExploredRun& run) {
-  using enum faults::FaultKind;
-  constexpr std::array kCrashes = {process_kill, host_power_loss, host_panic, operator_restart};
   std::int64_t crashes = 0;
   for (const auto& [fault, began_ns] :
        std::views::zip(run.drawn.trial.plan.faults, run.outcome.faults_began_ns))
-    crashes += began_ns >= 0 && std::ranges::contains(kCrashes, fault.kind) ? 1 : 0;
+    crashes += began_ns >= 0 && restarts_target(fault) ? 1 : 0;
   return crashes;
 }
 
@@ -92,6 +91,7 @@ void SweepGuide::count(const ExploredRun& run, SearchWorld::Coverage& counts) co
   counts[kSweptCalls] += result.calls;
   counts[kTakenStates] += result.states;
   counts[kRecoveredStates] += result.recovered;
+  counts[kLaterStates] += result.after_restart;
   for (const auto& [symptom, states] : result.suspicious)
     counts[std::string(kSuspiciousStates) + symptom] += states;
   if (!result.obstacle.empty()) ++counts[std::string(kIncompleteSweep) + result.obstacle];
@@ -150,12 +150,14 @@ std::string sweep_summary(const SearchWorld::Coverage& counts, Duration cpu) {
   if (count(kSweptRuns) == 0) return "";
   const std::int64_t per_hour =
       count(kRecoveredStates) * 3'600'000 / std::max<std::int64_t>(cpu.count_ms(), 1);
-  std::string text = line(
-      "sweeps",
-      fmt::format("{} with {} gave {}; {} were recovered, which is {} per CPU hour of the search",
-                  counted(count(kSweptRuns), "run"), counted(count(kSweptCalls), "file call"),
-                  counted(count(kTakenStates), "different crash state"),
-                  count_text(count(kRecoveredStates)), count_text(per_hour)));
+  std::string text =
+      line("sweeps",
+           fmt::format("{} with {} gave {}; {} were recovered ({} per CPU hour of the search), "
+                       "and {} of those are from a second or later crash",
+                       counted(count(kSweptRuns), "run"), counted(count(kSweptCalls), "file call"),
+                       counted(count(kTakenStates), "different crash state"),
+                       count_text(count(kRecoveredStates)), count_text(per_hour),
+                       count_text(count(kLaterStates))));
   std::vector<std::string> symptoms;
   for (const auto& [feature, states] : counts) {
     if (feature.starts_with(kSuspiciousStates))

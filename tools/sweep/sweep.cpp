@@ -69,6 +69,7 @@ class Sweep {
       if (!index) break;
       const CrashState& state = taken_.states[*index];
       const Recovered recovered = recovery.recover(input_for(state));
+      result_.after_restart += taken_.calls[state.call].point.incarnation > 0 ? 1 : 0;
       if (take(state, recovered)) choice.reward();
     }
   }

@@ -40,6 +40,7 @@ struct SweepResult {
   std::int64_t calls = 0;
   std::int64_t states = 0;  // Equal ones count once.
   std::int64_t recovered = 0;
+  std::int64_t after_restart = 0;  // This part of them is from a broker that has been restarted.
   std::map<std::string, std::int64_t> suspicious;  // By their symptom.
   std::vector<SweptState> examples;                // One for each kind of suspicious state.
   std::set<std::string> new_line_shapes;
