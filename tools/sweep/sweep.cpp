@@ -15,7 +15,7 @@ namespace {
 
 using faults::FaultKind;
 
-// The timer wheel makes a recovery about so many times as slow.
+// The timer wheel slows a recovery by about this factor.
 constexpr std::int64_t kCostOfTimerWheel = 5;
 
 // This is a usual time for a start. The delayed messages of the generated loads are due by then.

@@ -52,7 +52,7 @@ struct SweepResult {
 struct SweepOptions {
   GuaranteesOf guarantees_of;
   std::set<std::string> known_line_shapes;
-  std::size_t faults_before = 0;  // It takes only the states that follow so many faults, or more.
+  std::size_t faults_before = 0;  // A state needs at least this number of earlier faults.
   std::int64_t recoveries = 0;    // With the timer wheel, it makes a fifth of them.
 };
 
