@@ -15,7 +15,7 @@
 namespace drydock::cli {
 namespace {
 
-// docs/reference/jar-search.md lists these features of the table `coverage`.
+// The table `coverage` keeps the counts under these names.
 constexpr const char* kSweptRuns = "sweep runs";
 constexpr const char* kSweptCalls = "sweep calls";
 constexpr const char* kTakenStates = "sweep states";
