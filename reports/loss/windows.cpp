@@ -18,16 +18,18 @@ bool drops_dirty_pages(const FaultFact& fault) {
 }
 
 // A real broker's appends are read from its files. Those in its transient pool or on a hung disk
-// are not seen, so only the faults after the send are known.
+// are not seen, so only the faults after the send are known. `may_lack_copy` is true if the send
+// has not waited for every slave.
 bool may_be_unseen(const SendRecord& send, std::int32_t broker, const BrokerPromise& promise,
-                   const RunResult& run) {
+                   bool may_lack_copy, const RunResult& run) {
   if (!run.missing_probes.contains(Probe::broker_counters)) return false;
   if (promise.elected || promise.majority) return false;  // Another broker should have a copy.
   const ReplicaFacts& replica = run.replicas.at(static_cast<std::size_t>(broker));
   return std::ranges::any_of(run.faults, [&](const FaultFact& fault) {
+    if (!fault.hits(replica.host) && !fault.hits(replica.broker)) return false;
     return fault.began_ns >= send.invoked_ns &&
-           (fault.hits(replica.host) || fault.hits(replica.broker)) &&
            (fault.kind == "host.power-loss" || fault.kind == "host.panic" ||
+            (may_lack_copy && fault.kind == "host.destroy") ||
             (promise.transient_pool && fault.kind == "process.kill"));
   });
 }
@@ -127,7 +129,8 @@ bool LossWindows::cover(const SendRecord& send) const {
   if (origin == nullptr)
     return !promise.sync_flush &&
            (written_after_takeover(*acked, send.physical_offset, send.completed_ns) ||
-            may_be_unseen(send, acked->broker, promise_of(acked->broker), run_));
+            may_be_unseen(send, acked->broker, promise_of(acked->broker),
+                          !promise.waits_for_every_slave, run_));
   const Record record{*origin, send.physical_offset, send.body_bytes + kRecordExtraBytesMax};
   if (promise_of(acked->broker).majority) return unflushed_anywhere(record);
   if (promise_of(acked->broker).elected) return lost_in_election(record, promise);

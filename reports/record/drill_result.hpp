@@ -249,6 +249,8 @@ struct JarFacts {
   std::vector<std::pair<std::string, std::string>> new_keys;  // Drydock does not know these.
   // For each broker, the values of its file as they are written.
   std::map<std::string, std::map<std::string, std::string>> written;
+  // The release with which a search has compared this run of an own build, or an empty string.
+  std::string compared_with = {};
 };
 
 // What the reports need to know of the drill itself.

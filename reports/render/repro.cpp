@@ -87,6 +87,7 @@ std::string render_repro(const Repro& repro) {
                      {"own_build", jars->own_build},
                      {"new_keys", jars->new_keys},
                      {"written", jars->written}};
+    if (!jars->compared_with.empty()) whole["jars"]["compared_with"] = jars->compared_with;
   }
   return whole.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
@@ -103,7 +104,7 @@ Repro parse_repro(const std::string& text) {
     if (format != kFormat) {
       const Json& jars = json.at("jars");
       repro.jars = JarFacts{jars.at("version"), jars.at("own_build"), jars.at("new_keys"),
-                            jars.at("written")};
+                            jars.at("written"), jars.value("compared_with", "")};
     }
     // A file without a timing profile was recorded before there were any.
     Json scenario = json.at("scenario");

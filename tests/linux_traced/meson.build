@@ -79,6 +79,8 @@ jar_tests = {
     'unused_proxy', 'idle_proxy', 'lost_proxy', 'proxy_outages', 'direct_outage', 'dropped_acks',
     'access_1_upgraded', 'local_access', 'access_2', 'refused_access', 'cut_off_group', 'silent_group',
     'hidden_outage'],
+  'jar_gate.py': ['hidden_regression', 'replayed_regression', 'lost_replication', 'harmless_build',
+    'shared_failure', 'interrupted_search', 'unseen_pool'],
   'jar_releases.py': ['every_release'],
   'jar_search.py': ['bad_searches', 'finding', 'patched', 'shrunk_finding', 'shards', 'found_defects',
     'late_request'],
@@ -98,7 +100,7 @@ jar_tests = {
 jar_gate = ['loss', 'refusals', 'answer', 'rebalance', 'bad_upgrades', 'missing_release', 'changed_keys',
   'failed_rollback', 'bad_searches', 'finding', 'module_options', 'deployment', 'beyond_model',
   'version_manager', 'divergence', 'separate_proxy', 'access_1', 'steps', 'warning_gate', 'two_branches',
-  'swept_finding']
+  'hidden_regression', 'interrupted_search']
 foreach file, parts : jar_tests
   foreach part : parts
     costly = part in ['drawn_records', 'controlled', 'every_release', 'generated', 'grpc_kinds',

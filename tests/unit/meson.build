@@ -187,6 +187,7 @@ unit_tests = {
       '../unit_linux/batch.cpp',
       '../unit_linux/nvme.cpp',
       '../validate/simulated_devices.cpp',
+      'contributor_gate.cpp',
       'jar_launch.cpp',
       'jar_proxy.cpp',
       'jar_search.cpp',

@@ -142,6 +142,20 @@ void add_saved_groups(const std::string& file, const nlohmann::json& json, RunGr
 
 }  // namespace
 
+bool Exclusions::has(const std::string& signature) const {
+  return std::ranges::any_of(names, [&signature](const std::string& name) {
+    return signature == name || signature.starts_with(name + "/") ||
+           (name.starts_with("new/") && signature.ends_with(name.substr(name.find('/'))));
+  });
+}
+
+reports::Status Exclusions::status_for(const scenarios::Outcome& outcome) const {
+  if (outcome.failed() && has(outcome.signature)) return reports::Status::pass;
+  if (outcome.signature.starts_with("unclear/") && has("known"))
+    return reports::Status::inconclusive;
+  return status_of(outcome.verdict);
+}
+
 void ExplorationReport::take(const ExploredRun& run) {
   const scenarios::Outcome& outcome = run.outcome;
   ++runs_;
@@ -235,8 +249,8 @@ reports::Status ExplorationReport::status(const Exclusions& excluded) const {
                         !groups_.contains(std::string(reports::kOutOfMemory));
   reports::Status status = answered ? reports::Status::pass : reports::Status::inconclusive;
   for (const auto& [signature, group] : groups_) {
-    if (group.example.outcome.failed() && !excluded.has(signature))
-      status = worst(status, status_of(group.example.outcome.verdict));
+    if (group.example.outcome.failed())
+      status = worst(status, excluded.status_for(group.example.outcome));
   }
   return status;
 }

@@ -14,11 +14,11 @@ namespace drydock::cli {
 struct Exclusions {
   std::vector<std::string> names = {};
 
-  bool has(const std::string& signature) const {
-    return std::ranges::any_of(names, [&signature](const std::string& name) {
-      return signature == name || signature.starts_with(name + "/");
-    });
-  }
+  // "new/SYMPTOM" also excludes the other names that a comparison can give to that symptom.
+  bool has(const std::string& signature) const;
+  // Returns the status that a run gives to its command. An unclear failure leaves it open if that
+  // run might have an excluded one.
+  reports::Status status_for(const scenarios::Outcome& outcome) const;
 };
 
 // Its memory grows with the number of signatures, not with that of runs.

@@ -128,7 +128,14 @@ int finish(const ExploreOptions& options, const SearchWorld& world, const Explor
            const InterruptScope& interrupts) {
   const std::string failures = finish_examples(report, folders, world, options, interrupts);
   print_plain(world.summary(report, coverage) + failures);
-  if (interrupts.interrupted()) return kInterrupted;
+  if (interrupts.interrupted()) {
+    const reports::Judgement judgement{
+        .status = reports::Status::interrupted,
+        .reason = fmt::format("the results above are those of the {} that had finished.",
+                              reports::counted(report.runs(), "run"))};
+    print("\n" + render_verdict({.judgement = judgement}, reports::Colour::off));
+    return kInterrupted;
+  }
   reports::Brief brief{.judgement = reports::judge({world.facts})};
   const reports::Status status = report.status({options.excluded});
   const std::optional<reports::Judgement> own = world.judgement(report, coverage);
@@ -293,10 +300,19 @@ std::vector<scenarios::Experiment> experiments_to_explore(const ExploreOptions& 
 int explore(const ExploreOptions& given) {
   ExploreOptions options = given;
   const reports::WorldRow& row = *options.world;
+  if (row.traced && options.real.home && options.experiment.rocketmq) {
+    RealOptions release;
+    choose_world(row, release, options.experiment);
+    options.compared_with = release.version;
+    options.experiment.rocketmq.reset();
+  }
   choose_world(row, options.real, options.experiment);
   check_explore_options(options);
-  if (row.traced && options.modes.empty())
-    options.modes = jar_search_modes(release_of(options.experiment.rocketmq));
+  if (row.traced && options.modes.empty()) {
+    const RocketMqRelease own = release_of(options.experiment.rocketmq);
+    options.modes = jar_search_modes(
+        std::min(own, release_for(options.compared_with.value_or("")).value_or(own)));
+  }
   // The release of --preset also decides how the keys are read, unless --rocketmq names another.
   const std::optional<Behaviour> preset = Behaviour::preset(options.preset.value_or(""));
   if (preset && preset->release() != kDefaultRelease && !options.experiment.rocketmq)

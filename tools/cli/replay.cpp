@@ -151,10 +151,12 @@ int replay(const ReplayOptions& options) {
   const ReproFile repro(options.file);
   const reports::ReproRun& run = repro.run(options.run.value_or(1));
   check_home_option(repro, options.home);
-  const bool varied = options.seeds || options.rocketmq || options.out;
-  if ((varied && !repro.is_traced()) || (options.rocketmq && !repro.world().traced))
+  const bool needs_jars = options.rocketmq || !options.excluded.empty();
+  const bool varied = options.seeds || options.out || needs_jars;
+  if ((varied && !repro.is_traced()) || (needs_jars && !repro.world().traced))
     throw InputError(
-        "--seed, --rocketmq and --out need a run of --world sim-rocketmq; use drydock run "
+        "--seed, --rocketmq, --exclude and --out need a run of --world sim-rocketmq; use drydock "
+        "run "
         "with the drill.json of this failure");
   if (options.at) return branch(repro.trial_of(run), run, options);
   if (options.until) return watch(repro.trial_of(run), options) ? 0 : kInconclusive;

@@ -31,6 +31,20 @@ void add_recorded_home(CLI::App& command, std::optional<std::string>& home) {
       ->type_name("DIR");
 }
 
+void add_exclude(CLI::App& command, std::vector<std::string>& excluded) {
+  add_repeated(command, "--exclude", excluded,
+               "For --world sim-rocketmq, a finding that does not fail the command: a name such as "
+               "known/slave-ahead, or known for all known defects. With --rocketmq-home, known "
+               "means each failure that the unchanged release has too. Can be repeated")
+      ->type_name("FINDING");
+  offer(command, "--exclude", [] {
+    OptionValues names = {"known"};
+    for (const scenarios::DefectRow& row : scenarios::defect_table())
+      names.push_back("known/" + row.id);
+    return names;
+  });
+}
+
 void add_explore_world(CLI::App& command, ExploreOptions& options) {
   add_world(
       command, options.world, [](const reports::WorldRow& row) { return row.search_runs > 0; },
@@ -44,11 +58,7 @@ void add_explore_world(CLI::App& command, ExploreOptions& options) {
           "With --world sim-rocketmq, the kinds of message from which each run draws some, as "
           "in drydock run (default: all, or ordinary for a scenario)")
       ->type_name("KINDS");
-  add_repeated(
-      command, "--exclude", options.excluded,
-      "With --world sim-rocketmq, a finding that does not fail the search: known for all known "
-      "defects, or a name such as known/slave-ahead. Can be repeated")
-      ->type_name("FINDING");
+  add_exclude(command, options.excluded);
   command
       .add_option(
           "--shrink-for", options.shrink_for,
@@ -56,12 +66,6 @@ void add_explore_world(CLI::App& command, ExploreOptions& options) {
           "with --world sim-rocketmq)")
       ->type_name("DURATION");
   offer(command, "--kinds", kind_values);
-  offer(command, "--exclude", [] {
-    OptionValues names = {"known"};
-    for (const scenarios::DefectRow& row : scenarios::defect_table())
-      names.push_back("known/" + row.id);
-    return names;
-  });
 }
 
 void add_explore(CLI::App& app, Chosen& chosen) {
@@ -131,8 +135,12 @@ void add_explore(CLI::App& app, Chosen& chosen) {
       "kept and the new one goes to the subdirectory latest. After an interrupt, all finished runs "
       "are reported and saved. With --on, the shards divide --runs, and each has its own --for and "
       "--plateau.\n"
+      "With --world sim-rocketmq and --rocketmq-home, it first runs one plan for each guarantee, "
+      "and "
+      "repeats each failure on the unchanged release, which --rocketmq can name. With --exclude "
+      "known, only a regression then fails.\n"
       "Exit status: 0 if no run failed; 1 if a run failed; 3 after an internal error; 4 if too few "
-      "runs gave an answer; 130 if interrupted.\n"
+      "runs gave an answer, or if a comparison is unclear; 130 if interrupted.\n"
       "Example: drydock explore --mode classic --preset rocketmq-5.3.3 --runs 500");
 }
 
@@ -209,6 +217,7 @@ void add_replay(CLI::App& app, Chosen& chosen) {
           "--out", options->out,
           "For a run of --world sim-rocketmq or with programs, keep their output in this directory")
       ->type_name("DIR");
+  add_exclude(*command, options->excluded);
   add_pool(*command, options->pool);
   offer(*command, "--rocketmq", release_values);
   command->footer(

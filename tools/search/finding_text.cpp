@@ -118,16 +118,19 @@ std::vector<std::string> finding_text(const scenarios::Experiment& experiment,
                                       const std::vector<JarFinding>& findings) {
   std::vector<std::string> text = {
       "Drydock finding: " + (findings.empty() ? run.signature : findings.front().signature()),
-      fmt::format("Drill {}, seed {}", experiment.drill.id, run.seed), ""};
+      fmt::format("Drill {}, seed {}", experiment.drill.id, run.seed), experiment.drill.title, ""};
   text.append_range(reproduction_text(experiment, run, findings));
   text.insert(text.end(), {"", "Actual result"});
   std::set<std::size_t> marked;
   for (const JarFinding& finding : findings) {
     text.push_back(fmt::format("Symptom {}: {}", finding.symptom, finding.text));
-    text.push_back(finding.defect == nullptr
-                       ? "  It matches no known defect."
-                       : fmt::format("  It matches {}, in {}. {}", finding.signature(),
-                                     finding.defect->source, finding.defect->text));
+    if (!finding.comparison.empty()) text.push_back("  " + finding.comparison);
+    if (finding.defect != nullptr) {
+      text.push_back(fmt::format("  It matches known/{}, in {}. {}", finding.defect->id,
+                                 finding.defect->source, finding.defect->text));
+    } else if (finding.origin != Origin::build) {
+      text.emplace_back("  It matches no known defect.");
+    }
     marked.insert(finding.lines.begin(), finding.lines.end());
   }
   text.push_back("Verdict: " + run.note);

@@ -15,6 +15,11 @@ using reports::Cause;
 
 std::string symptom_of(Cause cause) { return std::string(search_name_of(cause)); }
 
+std::string symptom_of_check(std::string check) {
+  std::ranges::replace_if(check, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
+  return check;
+}
+
 // Returns an empty string for ordinary messages.
 std::string deferred_kind_in(const std::string& topic, const scenarios::Drill& drill) {
   const auto producer = std::ranges::find(drill.producers, topic, &scenarios::ProducerSpec::topic);
@@ -155,8 +160,7 @@ JarFindings symptoms_of(const reports::RunResult& run, const scenarios::Drill& d
   const bool damaged = !found.empty() || failed("corruption");
   if (!damaged) found = deferred;
   for (std::size_t i = 0; i < run.failed_checks.size(); ++i) {
-    std::string check = run.failed_checks[i];
-    std::ranges::replace_if(check, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
+    const std::string check = symptom_of_check(run.failed_checks[i]);
     const bool explained = check == "acked-loss" || check == "not-in-queue"
                                ? names_loss
                                : damaged && follows_from_damage(run.failed_checks[i]);
@@ -219,6 +223,21 @@ JarFindings with_defects(JarFindings findings, const scenarios::Cell& cell,
 }
 
 }  // namespace
+
+std::string JarFinding::signature() const {
+  if (origin == Origin::unclear) return "unclear/" + symptom;
+  if (origin == Origin::build || (origin == Origin::not_compared && defect == nullptr))
+    return "new/" + symptom;
+  return "known/" + (defect == nullptr ? symptom : defect->id);
+}
+
+std::set<std::string> all_symptoms(const reports::RunResult& run,
+                                   const std::vector<JarFinding>& findings) {
+  std::set<std::string> symptoms;
+  for (const JarFinding& finding : findings) symptoms.insert(finding.symptom);
+  for (const std::string& check : run.failed_checks) symptoms.insert(symptom_of_check(check));
+  return symptoms;
+}
 
 std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
                                     const reports::RunResult& run, const LogLines& log) {

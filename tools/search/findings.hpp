@@ -2,6 +2,8 @@
 // docs/reference/jar-search.md has the rules.
 #pragma once
 
+#include <set>
+
 #include "reports/record/run_result.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/drill/defect_table.hpp"
@@ -10,21 +12,29 @@ namespace drydock::cli {
 
 using LogLines = std::vector<std::string>;
 
+// The result of comparing a symptom of an own build with the unchanged release.
+enum class Origin : std::uint8_t { not_compared, build, unclear, release };
+
 struct JarFinding {
   std::string symptom;  // For example "not-in-queue".
   std::string text;
   const scenarios::DefectRow* defect = nullptr;
   std::vector<std::size_t> lines = {};  // The lines of the log that the defect's sign matches.
+  Origin origin = Origin::not_compared;
+  std::string comparison = {};  // The sentences that give the evidence for `origin`.
 
-  std::string signature() const {
-    return defect == nullptr ? "new/" + symptom : "known/" + defect->id;
-  }
+  // The signs of a defect decide between "new" and "known" only if there was no comparison.
+  std::string signature() const;
 };
 
 // The experiment has one cell. A run that has failed has at least one finding, unless the simulator
 // itself has failed.
 std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
                                     const reports::RunResult& run, const LogLines& log);
+
+// Returns the symptoms of the findings, and those failed checks that the findings explain.
+std::set<std::string> all_symptoms(const reports::RunResult& run,
+                                   const std::vector<JarFinding>& findings);
 
 // Returns the first known defect whose signs a run of a drill has, in any world.
 std::optional<reports::MatchingDefect> matching_defect(const scenarios::Experiment& experiment,

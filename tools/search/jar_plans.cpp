@@ -128,30 +128,13 @@ void set_for_all_brokers(scenarios::Trial& trial, const char* key, const char* v
 
 // The built-in clusters have tiny files, with which the defects at a file's end hide all others.
 void vary_built_in(scenarios::Trial& trial, RocketMqRelease release, RandomStream random) {
-  trial.scenario.set("/load/producers/producer/rate", "10/s");
   // The cell `aged` has a minute of load before the faults. A classic slave needs that time.
   if (brokers_in(trial) != 2 && random.chance(2, 3)) trial.scenario.set("/phases/warm", "2 s");
-  // An index file is named by the millisecond, and filling a smaller one can take less virtual
-  // time.
-  set_for_all_brokers(trial, "maxIndexNum", "2000");
   if (random.chance(1, 3)) {
     set_for_all_brokers(trial, "mappedFileSizeCommitLog", "16777216");
     set_for_all_brokers(trial, "mappedFileSizeConsumeQueue", "120000");
     set_for_all_brokers(trial, "maxIndexNum", "20000");
   }
-  // Ten real files hold more than a broker writes between two checkpoints.
-  if (has_key(release, "commitLogRecoverMaxNum"))
-    set_for_all_brokers(trial, "commitLogRecoverMaxNum", "1000");
-  // A message that waits in the broker would be deleted with its file.
-  if (trial.scenario.inside("/load/producers").size() > 1) {
-    set_for_all_brokers(trial, "fileReservedTime", "72");
-    set_for_all_brokers(trial, "cleanFileForciblyEnable", "false");
-  }
-  // An idle timer wheel costs a large part of a run.
-  const bool needs_wheel = !trial.scenario.at("/load/producers/timed").empty() ||
-                           !trial.scenario.at("/load/consumers/popped").empty();
-  if (has_key(release, "timerWheelEnable"))
-    set_for_all_brokers(trial, "timerWheelEnable", needs_wheel ? "true" : "false");
   if (has_key(release, "storeType") && random.chance(1, 6))
     set_for_all_brokers(trial, "storeType", "defaultRocksDB");
 }
@@ -175,10 +158,33 @@ JarPlans::JarPlans(const ExploreOptions& options,
   if (options.experiment.names_cluster()) settings_ = read_cluster(options.experiment);
   settings_.release = behaviour_in(clusters.front().drill).release();
   const char* const usual = options.experiment.scenario.empty() ? "all" : "ordinary";
-  kinds_ = load_of_kinds(options.kinds.value_or(usual), settings_, settings_.release).names;
+  const RocketMqRelease other =
+      release_for(options.compared_with.value_or("")).value_or(settings_.release);
+  kinds_ = load_of_kinds(options.kinds.value_or(usual), settings_, other).names;
 }
 
-void JarPlans::add_kinds(scenarios::Trial& trial, RandomStream random) const {
+void JarPlans::fit_built_in(scenarios::Trial& trial) const {
+  const RocketMqRelease release = settings_.release;
+  trial.scenario.set("/load/producers/producer/rate", "10/s");
+  // An index file is named by the millisecond, and filling a smaller one can take less virtual
+  // time.
+  set_for_all_brokers(trial, "maxIndexNum", "2000");
+  // Ten real files hold more than a broker writes between two checkpoints.
+  if (has_key(release, "commitLogRecoverMaxNum"))
+    set_for_all_brokers(trial, "commitLogRecoverMaxNum", "1000");
+  // A message that waits in the broker would be deleted with its file.
+  if (trial.scenario.inside("/load/producers").size() > 1) {
+    set_for_all_brokers(trial, "fileReservedTime", "72");
+    set_for_all_brokers(trial, "cleanFileForciblyEnable", "false");
+  }
+  // An idle timer wheel costs a large part of a run.
+  const bool needs_wheel = !trial.scenario.at("/load/producers/timed").empty() ||
+                           !trial.scenario.at("/load/consumers/popped").empty();
+  if (has_key(release, "timerWheelEnable"))
+    set_for_all_brokers(trial, "timerWheelEnable", needs_wheel ? "true" : "false");
+}
+
+std::string JarPlans::draw_kinds(const scenarios::Trial& trial, RandomStream random) const {
   std::string selection = "ordinary";
   for (const std::string& kind : kinds_) {
     const bool costly = kind == "timed" || kind == "popped";
@@ -186,6 +192,10 @@ void JarPlans::add_kinds(scenarios::Trial& trial, RandomStream random) const {
         (costly ? random.chance(1, 3 + brokers_in(trial)) : random.chance(2, 3)))
       selection += "," + kind;
   }
+  return selection;
+}
+
+void JarPlans::add_kinds(scenarios::Trial& trial, const std::string& selection) const {
   const scenarios::KindsLoad load = load_of_kinds(selection, settings_, settings_.release);
   for (const auto& [path, client] : load.clients.items()) {
     trial.scenario.set_json("/" + path, client.dump());
@@ -268,11 +278,14 @@ JarPlans::Drawn JarPlans::draw(std::uint64_t seed, int attempt, std::uint64_t nu
       // Only the loss of an ordinary message can be excused.
       if (!may_lose_messages(is_swept ? with_power_loss(plan) : plan, arena) &&
           std::ranges::none_of(plan.faults, faults::disturbs_delays))
-        add_kinds(drawn.trial, stream("kinds"));
+        add_kinds(drawn.trial, draw_kinds(drawn.trial, stream("kinds")));
     }
     if (is_swept && !built_in_)
       hold_until_restarted(drawn.trial, plans_.cluster(cluster).drill, arena);
-    if (built_in_) vary_built_in(drawn.trial, settings_.release, stream("settings"));
+    if (built_in_) {
+      fit_built_in(drawn.trial);
+      vary_built_in(drawn.trial, settings_.release, stream("settings"));
+    }
     return drawn;
   };
   RandomStream random(seed, fmt::format("jar-plans/{}", attempt));

@@ -26,13 +26,20 @@ class JarPlans {
   // Its cells have no faults.
   const scenarios::Experiment& first_cluster() const { return plans_.cluster(0); }
 
+  bool is_built_in() const { return built_in_; }
+  bool has_kind(const std::string& kind) const { return std::ranges::contains(kinds_, kind); }
+  // `selection` has the form of --kinds.
+  void add_kinds(scenarios::Trial& trial, const std::string& selection) const;
+  // Adapts the load and the settings of a built-in cluster to the jars. Call it after `add_kinds`.
+  void fit_built_in(scenarios::Trial& trial) const;
+
  private:
   struct Drawn {
     scenarios::DrawnTrial run;
     faults::Arena arena;
   };
 
-  void add_kinds(scenarios::Trial& trial, RandomStream random) const;
+  std::string draw_kinds(const scenarios::Trial& trial, RandomStream random) const;
   // `number` counts the groups, or the swept seeds.
   Drawn draw(std::uint64_t seed, int attempt, std::uint64_t number, bool is_swept) const;
   Drawn draw_swept(std::uint64_t seed) const;

@@ -2,10 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "engine/types/present.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/brief.hpp"
 #include "scenarios/src/drill/units.hpp"
-#include "tools/search/recorded_jars.hpp"
+#include "tools/search/release_comparison.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
@@ -27,10 +28,11 @@ std::vector<std::uint64_t> seeds_to_replay(std::uint64_t recorded, const ReplayO
 }
 
 // A patch can remove the system call at which a fault aims. The run then proves nothing.
-void doubt_missed_fault(const JarTrials& trials, scenarios::Outcome& outcome) {
+void doubt_missed_fault(const JarTrials& trials, const Exclusions& excluded,
+                        scenarios::Outcome& outcome) {
   const std::vector<std::int64_t>& before = trials.recorded().faults_began_ns;
   for (std::size_t i = 0; i < std::min(before.size(), outcome.faults_began_ns.size()); ++i) {
-    if (outcome.verdict != reports::Verdict::pass || before[i] < 0 ||
+    if (excluded.status_for(outcome) != reports::Status::pass || before[i] < 0 ||
         outcome.faults_began_ns[i] >= 0)
       continue;
     outcome.verdict = reports::Verdict::inconclusive;
@@ -43,6 +45,20 @@ void doubt_missed_fault(const JarTrials& trials, scenarios::Outcome& outcome) {
 bool has_recorded_failure(const scenarios::Outcome& outcome, const reports::ReproRun& recorded) {
   return outcome.failed() && (outcome.signature == recorded.signature ||
                               (!outcome.symptom.empty() && outcome.symptom == recorded.symptom));
+}
+
+// A sign must not decide what --exclude hides in an own build.
+std::optional<ReleaseComparison> comparison_for(const ReproFile& repro,
+                                                const scenarios::Experiment& experiment,
+                                                const ReplayOptions& options) {
+  if (!options.home || options.excluded.empty()) return std::nullopt;
+  const reports::JarFacts& recorded = present(repro.jars());
+  reports::JarFacts build = present(experiment.facts.jars);
+  build.compared_with = recorded.compared_with;
+  if (build.compared_with.empty()) build.compared_with = release_of_build(build.version);
+  ReleaseComparison comparison(std::move(build), *options.home);
+  comparison.fetch_release(experiment.drill);
+  return comparison;
 }
 
 std::string replay_words(const scenarios::Outcome& outcome, const reports::ReproRun& recorded) {
@@ -76,6 +92,7 @@ int replay_on_jars(const ReproFile& repro, const ReplayOptions& options) {
   if (repro.runs().size() > 1 && !options.run)
     throw scenarios::InputError(repro.file() + ": has several runs; choose one with --run");
   const reports::ReproRun& recorded = repro.run(options.run.value_or(1));
+  const Exclusions excluded = checked_exclusions(options.excluded, options.home.has_value());
   const std::vector<std::uint64_t> seeds = seeds_to_replay(recorded.seed, options);
   const JarTrials trials(repro, recorded, options.home, options.rocketmq);
   const scenarios::Experiment experiment = trials.load(trials.first());
@@ -87,10 +104,16 @@ int replay_on_jars(const ReproFile& repro, const ReplayOptions& options) {
     logs.push_back(fmt::format("{}/seed-{}.log", *options.out, seed));
     check_output_file("--out", logs.back(), OutputKind::rocketmq_log);
   }
+  const std::optional<ReleaseComparison> comparison = comparison_for(repro, experiment, options);
   const auto run = [&](std::size_t i) {
+    FindingRules rules = trials.rules();
+    if (!excluded.names.empty()) rules.rank = rank_for(excluded, rules.rank);
+    scenarios::Trial trial = trials.first();
+    trial.seed = seeds[i];
+    if (comparison) rules.review = comparison->review_of(trial);
     LogLines log;
-    scenarios::Outcome outcome = run_on_jars(experiment, seeds[i], trials.rank(), log);
-    doubt_missed_fault(trials, outcome);
+    scenarios::Outcome outcome = run_on_jars(experiment, seeds[i], rules, log);
+    doubt_missed_fault(trials, excluded, outcome);
     if (!logs.empty()) write_jar_log(logs[i], log);
     return outcome;
   };
@@ -102,10 +125,15 @@ int replay_on_jars(const ReproFile& repro, const ReplayOptions& options) {
   std::int64_t same = 0;
   std::int64_t passed = 0;
   for (std::size_t i = 0; i < seeds.size(); ++i) {
-    print_plain(
-        fmt::format("--seed {}: {}\n", seeds[i], printable(replay_words(outcomes[i], recorded))));
-    status = worst(status, status_of(outcomes[i].verdict));
-    same += has_recorded_failure(outcomes[i], recorded) ? 1 : 0;
+    const bool is_excluded = outcomes[i].failed() && excluded.has(outcomes[i].signature);
+    print_plain(fmt::format("--seed {}: {}{}\n", seeds[i], is_excluded ? "excluded: " : "",
+                            printable(replay_words(outcomes[i], recorded))));
+    status = worst(status, excluded.status_for(outcomes[i]));
+    // An excluded symptom does not name a run that has another one.
+    same += has_recorded_failure(outcomes[i], recorded) ||
+                    std::ranges::contains(outcomes[i].features, "symptom " + recorded.symptom)
+                ? 1
+                : 0;
     passed += outcomes[i].verdict == reports::Verdict::pass ? 1 : 0;
   }
   print_differences(recorded, outcomes.front());

@@ -1,4 +1,5 @@
 search_sources += files(
+  'aimed_plans.cpp',
   'finding_text.cpp',
   'findings.cpp',
   'jar_plans.cpp',
@@ -6,9 +7,11 @@ search_sources += files(
   'jar_search.cpp',
   'program_search.cpp',
   'recorded_jars.cpp',
+  'release_comparison.cpp',
   'reproduction_text.cpp',
   'search_worlds.cpp',
   'shrink_jars.cpp',
   'sweep_guide.cpp',
+  'symptom_test.cpp',
   'traced_search.cpp',
 )

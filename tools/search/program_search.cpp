@@ -121,10 +121,10 @@ class ProgramSearch final : public TracedSearch {
   }
 
   // A generated fault need not fire, and need not cause a redelivery. Other runs make up for that.
-  scenarios::Outcome run(const scenarios::Experiment& experiment, std::uint64_t seed,
+  scenarios::Outcome run(const scenarios::Experiment& experiment, const scenarios::Trial& trial,
                          const scenarios::FurtherRuns& began) const override {
     LogLines log;
-    scenarios::Outcome outcome = run_on_jars(experiment, seed, nullptr, log, began);
+    scenarios::Outcome outcome = run_on_jars(experiment, trial.seed, {}, log, began);
     if (std::ranges::count(outcome.features, scenarios::kOnlyLacksEvidence) > 0) {
       outcome.verdict = reports::Verdict::pass;
       outcome.signature.clear();
@@ -157,6 +157,7 @@ std::unique_ptr<SearchWorld> search_programs(const ExploreOptions& options,
         "--preset, --bug, --plateau, --unlimited, --kinds and --exclude do not apply to a drill "
         "with programs; remove them");
   }
+  named_version(options.compared_with, options.real);  // Nothing is compared, so they must agree.
   const faults::ProgramArena arena = arena_of_programs(drill);
   if (drill.application.checks.empty() || (arena.programs.empty() && arena.brokers.empty())) {
     throw InputError(drill.source.at("/programs") +

@@ -11,6 +11,7 @@
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 #include "tools/support/output_file.hpp"
+#include "tools/support/terminal.hpp"
 #include "tools/worlds/installation.hpp"
 #include "tools/worlds/own_programs.hpp"
 #include "tools/worlds/world_functions.hpp"
@@ -80,25 +81,52 @@ TrialPool pool_for_jars(PoolOptions options) {
   return TrialPool(options);
 }
 
+FindingRank rank_for(Exclusions excluded, FindingRank among_equals) {
+  return [excluded = std::move(excluded),
+          among_equals = std::move(among_equals)](const JarFinding& finding) {
+    const std::string name = finding.signature();
+    return (excluded.has(name) ? 16 : 0) + (among_equals ? 4 * among_equals(finding) : 0) +
+           (name.starts_with("new/") ? 0 : 1) + (name.starts_with("known/") ? 1 : 0);
+  };
+}
+
+Exclusions checked_exclusions(const std::vector<std::string>& names, bool compares) {
+  std::set<std::string> known = {"known"};
+  for (const scenarios::DefectRow& row : scenarios::defect_table()) known.insert("known/" + row.id);
+  for (const std::string& name : names) {
+    const bool has_symptom = name.starts_with("new/") || (compares && name.starts_with("known/"));
+    if (known.contains(name) || (has_symptom && !name.ends_with('/'))) continue;
+    throw InputError(
+        printable(fmt::format("--exclude: '{}' names no finding; use known, known/DEFECT or "
+                              "new/SYMPTOM, as a search prints them",
+                              name)));
+  }
+  return {names};
+}
+
 scenarios::Outcome run_on_jars(const scenarios::Experiment& experiment, std::uint64_t seed,
-                               const FindingRank& rank, LogLines& log,
+                               const FindingRules& rules, LogLines& log,
                                const scenarios::FurtherRuns& began) {
   const scenarios::Cell& cell = experiment.cells.front();
   const reports::RunResult run =
       began ? run_from_snapshot(experiment, cell, seed, {.further = began, .log = &log})
             : run_one(experiment, cell, seed, scenarios::RunMeans{.log = &log});
-  return outcome_on_jars(experiment, run, rank, log);
+  return outcome_on_jars(experiment, run, rules, log);
 }
 
 scenarios::Outcome outcome_on_jars(const scenarios::Experiment& experiment,
-                                   const reports::RunResult& run, const FindingRank& rank,
+                                   const reports::RunResult& run, const FindingRules& rules,
                                    const LogLines& log) {
   scenarios::Outcome outcome = scenarios::outcome_of(run, {});
   outcome.jars = experiment.facts.jars;
   outcome.platform = run.platform;
-  if (!rank || run.verdict == reports::Verdict::pass) return outcome;
-  std::vector<JarFinding> findings = findings_of(experiment, run, log);
-  std::ranges::stable_sort(findings, {}, rank);
+  if (!rules.rank) return outcome;
+  const bool passes = run.verdict == reports::Verdict::pass;
+  std::vector<JarFinding> findings;
+  if (!passes) findings = findings_of(experiment, run, log);
+  if (rules.review) rules.review(run, findings, outcome);
+  if (passes) return outcome;
+  std::ranges::stable_sort(findings, {}, rules.rank);
   outcome.finding = finding_text(experiment, run, log, findings);
   for (const JarFinding& finding : findings)
     outcome.features.push_back("symptom " + finding.symptom);
@@ -106,7 +134,13 @@ scenarios::Outcome outcome_on_jars(const scenarios::Experiment& experiment,
   outcome.signature = findings.front().signature();
   outcome.symptom = findings.front().symptom;
   outcome.note = findings.front().text;
+  if (!findings.front().comparison.empty()) outcome.note += ". " + findings.front().comparison;
   return outcome;
+}
+
+void set_release(scenarios::Trial& trial, RocketMqRelease release) {
+  trial.scenario.set("/rocketmq", std::string(version_of(release)));
+  trial.scenario.erase("/behaviour/preset");
 }
 
 void write_jar_log(const std::string& file, const LogLines& log) {
@@ -142,8 +176,7 @@ JarTrials::JarTrials(const ReproFile& repro, const reports::ReproRun& run,
     jars_ = reports::JarFacts{.version = *options.version, .written = jars_->written};
   if (cluster.rocketmq && *cluster.rocketmq != version_of(release_)) {
     release_ = present(release_named(*cluster.rocketmq));
-    first_.scenario.set("/rocketmq", *cluster.rocketmq);
-    first_.scenario.erase("/behaviour/preset");
+    set_release(first_, release_);
   }
   for (auto& [broker, lines] : jars_->written) {
     for (const auto& [key, value] : repro.cell_of(run).settings)
@@ -152,13 +185,29 @@ JarTrials::JarTrials(const ReproFile& repro, const reports::ReproRun& run,
   unsimulated_ = load(first_).facts.notes.in(reports::NoteList::unsimulated).size();
 }
 
-FindingRank JarTrials::rank() const {
-  if (recorded_.finding.empty()) return nullptr;
-  return [this](const JarFinding& finding) {
+FindingRules JarTrials::rules() const {
+  if (recorded_.finding.empty()) return {};
+  const auto rank = [this](const JarFinding& finding) {
     if (finding.symptom == recorded_.symptom)
       return finding.signature() == recorded_.signature ? 0 : 1;
     return finding.defect == nullptr ? 2 : 3;
   };
+  if (!home_ || !recorded_.jars || recorded_.jars->compared_with.empty()) return {rank};
+  const auto keep_origin = [this](const reports::RunResult& /*run*/,
+                                  std::vector<JarFinding>& findings, scenarios::Outcome& outcome) {
+    if (outcome.jars) outcome.jars->compared_with = present(recorded_.jars).compared_with;
+    for (JarFinding& finding : findings) {
+      if (finding.symptom != recorded_.symptom) continue;
+      const std::string& name = recorded_.signature;
+      finding.origin = name.starts_with("new/")     ? Origin::build
+                       : name.starts_with("known/") ? Origin::release
+                                                    : Origin::unclear;
+      if (finding.origin == Origin::release && finding.signature() == name) continue;
+      finding.defect = nullptr;
+      finding.lines.clear();
+    }
+  };
+  return {rank, keep_origin};
 }
 
 // A line of the user's file must not override a changed value, and another release needs its jars.

@@ -2,6 +2,7 @@
 // are thrown as scenarios::InputError.
 #pragma once
 
+#include "tools/batch/exploration_report.hpp"
 #include "tools/batch/repro_file.hpp"
 #include "tools/batch/trial_pool.hpp"
 #include "tools/search/findings.hpp"
@@ -25,15 +26,32 @@ TrialPool pool_for_jars(PoolOptions options);
 
 // Decides which of a run's findings names it. The lowest rank wins, and among equals the first.
 using FindingRank = std::function<int(const JarFinding&)>;
-// Makes a run of the experiment's only cell, and puts its output into `log`. Without `rank`, the
-// outcome has the usual signature and no finding. Without `began`, the run starts cold.
+// It is called for each run, also for one that passes. It sets the origins of the findings, and can
+// add to the outcome.
+using FindingReview =
+    std::function<void(const reports::RunResult&, std::vector<JarFinding>&, scenarios::Outcome&)>;
+struct FindingRules {
+  FindingRank rank = nullptr;  // Without it, an outcome has the usual signature and no finding.
+  FindingReview review = nullptr;
+};
+
+// Returns a rank that prefers what is not excluded, then a new finding, and then an unclear one.
+// `among_equals` decides before the last two, and returns less than 4.
+FindingRank rank_for(Exclusions excluded, FindingRank among_equals = nullptr);
+// Checks the values of --exclude. `compares` is true if the findings get an origin.
+Exclusions checked_exclusions(const std::vector<std::string>& names, bool compares);
+
+// Makes a run of the experiment's only cell, and puts its output into `log`. Without `began`, the
+// run starts cold.
 scenarios::Outcome run_on_jars(const scenarios::Experiment& experiment, std::uint64_t seed,
-                               const FindingRank& rank, LogLines& log,
+                               const FindingRules& rules, LogLines& log,
                                const scenarios::FurtherRuns& began = nullptr);
 // Returns the same for a run that has been made. Each finding adds the feature "symptom NAME".
 scenarios::Outcome outcome_on_jars(const scenarios::Experiment& experiment,
-                                   const reports::RunResult& run, const FindingRank& rank,
+                                   const reports::RunResult& run, const FindingRules& rules,
                                    const LogLines& log);
+// Makes the trial one of that release, with its unchanged preset.
+void set_release(scenarios::Trial& trial, RocketMqRelease release);
 void write_jar_log(const std::string& file, const LogLines& log);
 
 // One run of the file, and the trials that are derived from it.
@@ -45,8 +63,10 @@ class JarTrials {
             const std::optional<std::string>& rocketmq);
 
   const scenarios::Outcome& recorded() const { return recorded_; }
-  // It prefers the recorded symptom, and is empty unless the run comes from a search.
-  FindingRank rank() const;
+  // They prefer the recorded symptom, and are empty unless the run comes from a search. On an own
+  // build, that symptom keeps the name that a comparison has given it.
+  FindingRules rules() const;
+  const std::optional<std::string>& home() const { return home_; }
   const scenarios::Trial& first() const { return first_; }
   // Throws if the jars cannot run the trial, or would ignore one of its changes.
   scenarios::Experiment load(const scenarios::Trial& trial) const;

@@ -35,6 +35,8 @@ struct ExploreOptions {
   RealOptions real;
   std::optional<std::string> kinds;
   std::vector<std::string> excluded;
+  // With --rocketmq-home, --rocketmq names the release with which that build is compared.
+  std::optional<std::string> compared_with;
 };
 
 struct ReplayOptions {
@@ -48,6 +50,7 @@ struct ReplayOptions {
   std::optional<std::string> rocketmq;
   std::optional<std::string> out;
   std::optional<std::string> home;  // --rocketmq-home
+  std::vector<std::string> excluded;
   PoolOptions pool;
 };
 

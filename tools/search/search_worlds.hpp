@@ -6,6 +6,8 @@
 //   jar_search      the search of the jars in the simulator
 //   jar_plans       its clusters, loads and faults
 //   sweep_guide     the runs that it derives from its sweeps; see tools/sweep
+//   aimed_plans     the runs with which it begins for an own build
+//   release_comparison  whether the release has a failure of that build too; see symptom_test
 //   findings        the symptoms of a run, and the known defects that explain them
 //   finding_text    the timeline and the log lines of finding.txt; reproduction_text has its steps
 //   recorded_jars   runs a repro.json of the jars or of programs; jar_replay and shrink_jars build

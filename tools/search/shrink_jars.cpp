@@ -9,6 +9,8 @@
 #include "scenarios/src/drill/units.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
+#include "tools/search/release_comparison.hpp"
+#include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -19,11 +21,12 @@ using scenarios::Trial;
 // A step that succeeds makes the runs after it useless, so more jobs would mostly waste the budget.
 constexpr int kStepsAtOnceMax = 3;
 
-Outcome run_cold(const JarTrials& trials, const PoolOptions& pool, const Trial& trial) {
+Outcome run_cold(const JarTrials& trials, const PoolOptions& pool, const Trial& trial,
+                 const FindingRules& rules) {
   const scenarios::Experiment experiment = trials.load(trial);
   const auto work = [&](std::size_t) {
     LogLines log;
-    return run_on_jars(experiment, trial.seed, trials.rank(), log);
+    return run_on_jars(experiment, trial.seed, rules, log);
   };
   return pool_for_jars(pool).run(1, work).front();
 }
@@ -81,7 +84,7 @@ class LookAheadRuns {
     } else if (key == key_of(trials_.first()) &&
                made_.at(key).fingerprint != trials_.recorded().fingerprint) {
       ++count_;
-      return run_cold(trials_, pool_, trial);
+      return run_cold(trials_, pool_, trial, trials_.rules());
     }
     return made_.at(key);
   }
@@ -109,7 +112,7 @@ class LookAheadRuns {
     const std::vector<Outcome> outcomes =
         pool_for_jars(pool_).run(branches, [&](std::size_t i, const scenarios::FurtherRuns& began) {
           LogLines log;
-          return run_on_jars(wanted[i].second, wanted[i].first.seed, trials_.rank(), log, began);
+          return run_on_jars(wanted[i].second, wanted[i].first.seed, trials_.rules(), log, began);
         });
     for (std::size_t i = 0; i < wanted.size(); ++i)
       made_.emplace(key_of(wanted[i].first), outcomes[i]);
@@ -124,11 +127,34 @@ class LookAheadRuns {
   std::int64_t count_ = 0;
 };
 
+// A smaller plan can have the same symptom from a defect of the release. So a shrunk regression is
+// compared again, and the first plan stays if the smaller one is no regression.
+void confirm_regression(const JarTrials& trials, const PoolOptions& pool,
+                        scenarios::Shrunk& shrunk) {
+  const Outcome& recorded = trials.recorded();
+  const std::optional<std::string>& home = trials.home();
+  if (!home || !recorded.jars || recorded.jars->compared_with.empty() ||
+      !recorded.signature.starts_with("new/") || !shrunk.outcome.failed())
+    return;
+  if (shrunk.trial.drill().at("") != trials.first().drill().at("")) {
+    fmt::print(stderr, "drydock: comparing the simpler drill with RocketMQ {}\n",
+               recorded.jars->compared_with);
+    const ReleaseComparison comparison(*recorded.jars, *home);
+    shrunk.outcome = run_cold(trials, pool, shrunk.trial,
+                              {trials.rules().rank, comparison.review_of(shrunk.trial)});
+    if (shrunk.outcome.signature == recorded.signature) return;
+    fmt::print(stderr, "drydock: it gives {}, so the first drill stays\n",
+               printable(shrunk.outcome.signature));
+  }
+  shrunk.trial = trials.first();
+  shrunk.outcome = recorded;
+}
+
 }  // namespace
 
 bool replays_cold(const JarTrials& trials, const PoolOptions& pool, const Trial& trial,
                   const Outcome& outcome) {
-  return run_cold(trials, pool, trial).fingerprint == outcome.fingerprint;
+  return run_cold(trials, pool, trial, {}).fingerprint == outcome.fingerprint;
 }
 
 scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& pool, Duration cpu,
@@ -173,6 +199,7 @@ scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& poo
   if (shrunk.outcome.failed() && shrunk.end != scenarios::ShrinkEnd::flaky &&
       !replays_cold(trials, pool, shrunk.trial, shrunk.outcome))
     shrunk = {trials.first(), trials.recorded(), scenarios::ShrinkEnd::flaky, shrunk.runs};
+  confirm_regression(trials, pool, shrunk);
   if (shrunk.outcome.failed()) save(shrunk.trial, shrunk.outcome);
   return shrunk;
 }

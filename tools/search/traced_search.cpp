@@ -72,8 +72,12 @@ std::optional<std::vector<ExploredRun>> TracedSearch::make_round(const std::vect
       return scenarios::Outcome{.signature = kNotStarted};
     const scenarios::Experiment experiment = load(each.drawn.trial);
     scenarios::Outcome outcome =
-        starts_alone(each) ? run_alone(experiment, each) : run(experiment, round[i].seed, began);
-    if (each.repeated) compare_repeat(outcome, run(experiment, round[i].seed, nullptr));
+        starts_alone(each) ? run_alone(experiment, each) : run(experiment, each.drawn.trial, began);
+    if (each.repeated) {
+      LogLines log;
+      const scenarios::Outcome again = run_on_jars(experiment, round[i].seed, {}, log);
+      if (again.fingerprint != outcome.fingerprint) compare_repeat(outcome, again);
+    }
     return outcome;
   };
   std::map<std::size_t, ExploredRun> finished;

@@ -23,13 +23,14 @@ class TracedSearch : public SearchWorld {
   // beginning; see first_seed_in_group.
   virtual scenarios::DrawnTrial draw(std::uint64_t seed) const = 0;
   // It is called in a worker. For `began`, see run_on_jars.
-  virtual scenarios::Outcome run(const scenarios::Experiment& experiment, std::uint64_t seed,
+  virtual scenarios::Outcome run(const scenarios::Experiment& experiment,
+                                 const scenarios::Trial& trial,
                                  const scenarios::FurtherRuns& began) const = 0;
   // Returns true for a run that shares its beginning with no other. `run_alone` makes it.
   virtual bool starts_alone(const ExploredRun& /*run*/) const { return false; }
   virtual scenarios::Outcome run_alone(const scenarios::Experiment& experiment,
                                        const ExploredRun& wanted) const {
-    return run(experiment, wanted.drawn.trial.seed, nullptr);
+    return run(experiment, wanted.drawn.trial, nullptr);
   }
   // It is called with each finished run.
   virtual void note(const ExploredRun& /*run*/) {}

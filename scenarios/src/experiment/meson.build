@@ -1,5 +1,5 @@
 job_files = files('../../jobs/real-outcomes.jsonl')
-foreach job : ['main-job', 'application', 'catalogue', 'crossed', 'kinds', 'upgrade', 'capacity', 'explore', 'compare-ha/faults', 'compare-ha/steady', 'quarterly/failover',
+foreach job : ['main-job', 'application', 'catalogue', 'crossed', 'kinds', 'upgrade', 'capacity', 'explore', 'guarantees', 'compare-ha/faults', 'compare-ha/steady', 'quarterly/failover',
   'quarterly/controller', 'quarterly/name-server', 'quarterly/replica-lag', 'quarterly/disk-full',
   'quarterly/backlog', 'quarterly/stale-route']
   job_files += files('../../jobs' / job + '.json')

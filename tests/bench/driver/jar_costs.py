@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+import gate_score
 import snapshot_costs
 import sweep_rate
 from own_code import show
@@ -29,7 +30,8 @@ DRILLS = {
     "dledger": (["--conf", "docs/examples/dledger", "--separate-hosts", *BASIC_FAULTS], 1 / 3),
     "pair": (["linux/kill-pause-partition"], None),
 }
-PARTS = ("units", "growth", *DRILLS, *snapshot_costs.PARTS, "sweep")
+USUAL_PARTS = ("units", "growth", *DRILLS, *snapshot_costs.PARTS, "sweep")
+PARTS = (*USUAL_PARTS, *gate_score.PARTS)
 
 Scenario = dict[str, Any]
 
@@ -168,11 +170,11 @@ def measure(
 ) -> int:
     """Prints one JSON line for each figure, and returns the exit status. `driver` builds bench-snapshot."""
     status = 0
-    parts = parts or list(PARTS)
+    parts = parts or list(USUAL_PARTS)
     with tempfile.TemporaryDirectory() as folder:
         program = Path(shutil.copy(drydock, folder))  # A build may replace the original meanwhile.
         sides = {OURS: program, LINUX: program} | ({EARLIER: against.resolve()} if against else {})
-        if set(parts) <= {*snapshot_costs.PARTS, "sweep"}:
+        if set(parts) <= {*snapshot_costs.PARTS, "sweep", *gate_score.PARTS}:
             del sides[LINUX]
         for part in ["caches", *parts]:
             print(f"tools/bench: {part}", file=sys.stderr)
@@ -190,6 +192,8 @@ def measure(
                     snapshot_costs.measure_branches(program)
                 elif part == "sweep":
                     sweep_rate.measure(program)
+                elif part in gate_score.PARTS:
+                    gate_score.measure(part, program)
                 elif part in snapshot_costs.COSTS:
                     snapshot_costs.measure_cost(part, program, sides.get(EARLIER), root)
                 else:
