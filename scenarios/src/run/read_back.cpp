@@ -123,9 +123,14 @@ AuditRequest request_to_read(const Cluster& cluster, const Node& node) {
   const std::int64_t confirmed_by_ns = cluster.world.timeline().now_ns() + delay.count_ns();
   // A confirm offset that has just arrived is dispatched only at the next poll.
   const bool look_twice = ha.is_elected();
+  // The confirm offset of a real slave cannot be observed, so it gets the time of two heartbeats.
+  const bool is_unobserved =
+      cluster.experiment.world().rocketmq && ha.controller_mode && !node.is_master();
+  const std::int64_t told_by_ns = cluster.world.timeline().now_ns() +
+                                  (is_unobserved ? ha.heartbeat_interval.count_ns() * 2 : 0);
   request.dispatching = [&cluster, broker, commit_time, committed_by_ns, confirmed_by_ns,
-                         first = look_twice]() mutable {
-    if (std::exchange(first, false)) return true;
+                         told_by_ns, first = look_twice]() mutable {
+    if (std::exchange(first, false) || cluster.world.timeline().now_ns() < told_by_ns) return true;
     const Node& now = cluster.nodes.broker(broker);
     if (!now.alive() || now.stats.empty()) return false;
     if (now.stats.back()->committing())
