@@ -200,8 +200,13 @@ class BuildSearch final : public JarSearch {
     return aimed != nullptr ? *aimed : JarSearch::draw(seed);
   }
   FindingReview review_of(const scenarios::Trial& trial) const override {
-    return finds_closed_ ? comparison_.review_of(trial, closed_in(coverage_))
-                         : comparison_.review_of(trial);
+    ReviewOptions options;
+    if (finds_closed_) options.known_closed = closed_in(coverage_);
+    if (is_swept_seed(trial.seed) && aimed_.run_of(trial.seed) == nullptr) {
+      faults::Plan swept = plans_.draw(trial.seed).trial.plan;
+      if (swept != trial.plan) options.swept = {std::move(swept), plans_.guarantees_in(trial.seed)};
+    }
+    return comparison_.review_of(trial, std::move(options));
   }
   bool starts_alone(const ExploredRun& run) const override {
     return is_aimed(run) || JarSearch::starts_alone(run);

@@ -23,6 +23,7 @@ using scenarios::InputError;
 using scenarios::Trial;
 
 constexpr std::uint64_t kSeedsBetweenOrders = 1'000'003;
+constexpr std::int64_t kRecoveriesOfRelease = 600;
 
 // What a comparison keeps of a run that has given an answer.
 struct RunSymptoms {
@@ -50,25 +51,44 @@ std::optional<RunSymptoms> symptoms_of_run(const scenarios::Experiment& experime
   return symptoms_in(run, findings_of(experiment, run, log));
 }
 
-// The name depends on all that decides the run: Drydock, the JDK, the jars, the trial and its seed.
-std::filesystem::path cache_file_of(const scenarios::Experiment& experiment, const Trial& trial) {
+std::string symptom_after(const std::string& symptom, const faults::Plan& plan) {
+  return fmt::format("{} after {}", symptom, name_of(plan.faults.back().kind));
+}
+
+// Returns the result of symptom_after for each kind of suspicious state.
+std::optional<RunSymptoms> symptoms_of_sweep(const scenarios::Experiment& experiment,
+                                             std::uint64_t seed,
+                                             const GuaranteesOf& guarantees_of) {
+  const auto make_run = [&](const scenarios::RunMeans& means) {
+    run_one(experiment, experiment.cells.front(), seed, means);
+  };
+  const SweepResult result = sweep(make_run, {guarantees_of, {}, 0, kRecoveriesOfRelease});
+  if (!result.obstacle.empty()) return std::nullopt;
+  RunSymptoms symptoms;
+  for (const SweptState& state : result.examples)
+    symptoms.all.insert(symptom_after(state.kind.substr(0, state.kind.find(' ')), state.plan));
+  return symptoms;
+}
+
+// The name depends on all that decides the result: Drydock, the JDK, the jars and the trial.
+std::filesystem::path cache_file_of(const scenarios::Experiment& experiment, const Trial& trial,
+                                    const char* subject) {
   const reports::JarFacts& jars = present(experiment.facts.jars);
   const scenarios::RocketMqInstall install =
       install_of(experiment.drill, {.version = jars.version});
   const nlohmann::json inputs = {digest_of_programs(install.jdk, shown_jars(install)),
-                                 trial.drill().at(""), trial.perturb, jars.written};
+                                 trial.drill().at(""), trial.perturb, jars.written, subject};
   std::string bytes;
   nlohmann::json::to_cbor(inputs, bytes);  // A user's file need not be UTF-8.
   return std::filesystem::path(install.cache) / "results" / (scenarios::digest(bytes) + ".json");
 }
 
-std::optional<RunSymptoms> cached_symptoms(const scenarios::Experiment& experiment,
-                                           const Trial& trial) {
-  const std::filesystem::path file = cache_file_of(experiment, trial);
+std::optional<RunSymptoms> cached(const std::filesystem::path& file,
+                                  const std::function<std::optional<RunSymptoms>()>& make) {
   try {
     return nlohmann::json::parse(std::ifstream(file)).get<RunSymptoms>();
   } catch (const nlohmann::json::exception&) {
-    const std::optional<RunSymptoms> symptoms = symptoms_of_run(experiment, trial.seed);
+    const std::optional<RunSymptoms> symptoms = make();
     std::error_code ignored;
     std::filesystem::create_directories(file.parent_path(), ignored);
     // A reader rejects a file that is incomplete, so a failed write only costs time.
@@ -97,8 +117,8 @@ class Orders {
     if (order > 0) trial.scenario.erase("/start_seed");
     trial.seed += kSeedsBetweenOrders * static_cast<std::uint64_t>(order);
     const scenarios::Experiment experiment = load(trial);
-    return runs_[order] =
-               home_ ? symptoms_of_run(experiment, trial.seed) : cached_symptoms(experiment, trial);
+    const auto make = [&] { return symptoms_of_run(experiment, trial.seed); };
+    return runs_[order] = home_ ? make() : cached(cache_file_of(experiment, trial, "run"), make);
   }
   OrderedRun looking_for(const std::string& symptom) {
     return [this, symptom](int order) {
@@ -140,6 +160,24 @@ void compare(JarFinding& finding, Orders& build, Orders& release, const std::str
   }
 }
 
+// A sweep picks a rare state from hundreds, which a few runs with other orders will not meet again.
+// So the release gets the same chance.
+void compare_sweeps(JarFinding& finding, const SweptPlan& swept, const Orders& release) {
+  Trial trial = release.trial();
+  const std::string wanted = symptom_after(finding.symptom, trial.plan);
+  trial.plan = swept.plan;
+  const scenarios::Experiment experiment = release.load(trial);
+  const std::optional<RunSymptoms> symptoms =
+      cached(cache_file_of(experiment, trial, "sweep"),
+             [&] { return symptoms_of_sweep(experiment, trial.seed, swept.guarantees_of); });
+  if (!symptoms || !symptoms->all.contains(wanted)) return;
+  finding.origin = Origin::release;
+  finding.comparison = fmt::format(
+      "The release has this symptom too. A sweep has found this rare state, and the same sweep of "
+      "the release also has {}.",
+      wanted);
+}
+
 void add_closed(Orders& build, Orders& release, const std::set<std::string>& known,
                 std::vector<std::string>& features) {
   const RunSymptoms first = release.at(0).value_or(RunSymptoms());
@@ -178,28 +216,22 @@ std::string ReleaseComparison::fetch_release(const scenarios::Drill& drill) {
   return obstacle_;
 }
 
-FindingReview ReleaseComparison::review_of(const Trial& trial) const {
-  return review(trial, std::nullopt);
-}
-
-FindingReview ReleaseComparison::review_of(const Trial& trial,
-                                           std::set<std::string> known_closed) const {
-  return review(trial, std::move(known_closed));
-}
-
-FindingReview ReleaseComparison::review(const Trial& trial,
-                                        std::optional<std::set<std::string>> known_closed) const {
-  return [this, trial, known_closed = std::move(known_closed)](const reports::RunResult& run,
-                                                               std::vector<JarFinding>& findings,
-                                                               scenarios::Outcome& outcome) {
+FindingReview ReleaseComparison::review_of(const Trial& trial, ReviewOptions options) const {
+  return [this, trial, options = std::move(options)](const reports::RunResult& run,
+                                                     std::vector<JarFinding>& findings,
+                                                     scenarios::Outcome& outcome) {
     outcome.jars = build_;
     Orders build(trial, build_, home_);
     build.set_first(symptoms_in(run, findings));
     Orders release = orders_of_release(trial, build_);
     try {
       if (!obstacle_.empty()) throw InputError(obstacle_);
-      for (JarFinding& finding : findings) compare(finding, build, release, build_.compared_with);
-      if (known_closed) add_closed(build, release, *known_closed, outcome.features);
+      for (JarFinding& finding : findings) {
+        compare(finding, build, release, build_.compared_with);
+        if (finding.origin == Origin::unclear && options.swept)
+          compare_sweeps(finding, *options.swept, release);
+      }
+      if (options.known_closed) add_closed(build, release, *options.known_closed, outcome.features);
     } catch (const InputError& error) {
       for (JarFinding& finding : findings) {
         if (finding.origin != Origin::not_compared) continue;

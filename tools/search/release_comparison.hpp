@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tools/search/recorded_jars.hpp"
+#include "tools/sweep/sweep.hpp"
 
 namespace drydock::cli {
 
@@ -11,6 +12,19 @@ inline constexpr std::string_view kClosedFailure = "closed ";
 
 // Returns the release from which a build with this version has presumably been made.
 std::string release_of_build(const std::string& version);
+
+// The run whose sweep has found the crash that ends a trial's plan.
+struct SweptPlan {
+  faults::Plan plan;
+  GuaranteesOf guarantees_of;
+};
+
+struct ReviewOptions {
+  // If it is set, the review also looks for the failures that only the release has, except for
+  // those with these features.
+  std::optional<std::set<std::string>> known_closed = std::nullopt;
+  std::optional<SweptPlan> swept = std::nullopt;
+};
 
 class ReleaseComparison {
  public:
@@ -22,15 +36,9 @@ class ReleaseComparison {
 
   // Returns the review for a run of the trial on the build. It makes further runs, from cold
   // starts.
-  FindingReview review_of(const scenarios::Trial& trial) const;
-  // This review also looks for the failures that only the release has, except for those with the
-  // features in `known_closed`.
-  FindingReview review_of(const scenarios::Trial& trial, std::set<std::string> known_closed) const;
+  FindingReview review_of(const scenarios::Trial& trial, ReviewOptions options = {}) const;
 
  private:
-  FindingReview review(const scenarios::Trial& trial,
-                       std::optional<std::set<std::string>> known_closed) const;
-
   reports::JarFacts build_;
   std::string home_;
   std::string obstacle_;
