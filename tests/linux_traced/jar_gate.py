@@ -58,6 +58,19 @@ def lost_replication(session):
     session.check("at its guarantee", guarantees(session) == {"replication": "BROKEN: new/not-in-log"})
 
 
+def moved_offsets(session):
+    gate = [*gate_for(session, "saved-offset-too-high"), "--mode", "single", "--runs", 4]
+    session.expect("an offset that is loaded one too high fails", gate, 1)
+    found = guarantees(session)["offsets"]
+    session.check("at its guarantee", found == "BROKEN: new/delivery-skipped", found)
+
+
+def useless_build(session):
+    session.expect("a build that cannot start fails", [*gate_for(session, "no-start"), "--jobs", 1], 1)
+    session.check("in its only run", rows(session, "SELECT signature FROM runs") == [("new/failed-start",)])
+    session.check("no guarantee is blamed", guarantees(session)["flush"].startswith("not exercised"))
+
+
 def harmless_build(session):
     aimed = 13
     gate = [*gate_for(session, "harmless"), "--exclude", "known", "--runs", aimed]
@@ -111,6 +124,8 @@ if __name__ == "__main__":
             hidden_regression,
             replayed_regression,
             lost_replication,
+            moved_offsets,
+            useless_build,
             harmless_build,
             shared_failure,
             interrupted_search,

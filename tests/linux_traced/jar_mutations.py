@@ -65,7 +65,8 @@ def _blind_mutations() -> dict[str, Mutation]:
 
 _COMMIT_LOG = ("rocketmq-store", "org.apache.rocketmq.store.CommitLog")
 
-MUTATIONS: dict[str, Mutation] = {
+# The mutation score counts these.
+SCORED: dict[str, Mutation] = {
     "early-flush-answer": Mutation(
         "The group commit answers a send before it forces the CommitLog.",
         *_COMMIT_LOG,
@@ -118,6 +119,25 @@ MUTATIONS: dict[str, Mutation] = {
         ),
     ),
     **_blind_mutations(),
+}
+
+MUTATIONS: dict[str, Mutation] = {
+    **SCORED,
+    "saved-offset-too-high": Mutation(
+        "The broker adds one to each consumer offset when it loads the saved ones.",
+        "rocketmq-broker",
+        "org.apache.rocketmq.broker.offset.ConsumerOffsetManager",
+        Edit(
+            "decode",
+            r"this\.setOffsetTable",
+            r"obj.getOffsetTable().values().forEach(table -> table.replaceAll((queue, at) -> at + 1)); \g<0>",
+        ),
+    ),
+    "no-start": Mutation(
+        "The CommitLog cannot be loaded.",
+        *_COMMIT_LOG,
+        Edit("load", r"boolean result =", r"\g<0> false &&"),
+    ),
     "harmless": Mutation(
         "Each append also computes and logs a hash of the body, which changes only the timing.",
         *_COMMIT_LOG,

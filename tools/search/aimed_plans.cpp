@@ -169,6 +169,8 @@ std::string AimedPlans::promise_of(std::uint64_t seed) const {
 void AimedPlans::count(const ExploredRun& run, SearchWorld::Coverage& counts) const {
   const scenarios::Outcome& outcome = run.outcome;
   const auto result = [&outcome] -> std::string {
+    if (breaks_every_run(outcome))
+      return fmt::format("{}your build takes no messages even before the faults", kNotExercised);
     if (outcome.signature.starts_with("new/")) return "BROKEN: " + outcome.signature;
     if (outcome.signature.starts_with("known/"))
       return fmt::format("{}the release fails too, with {}", kNotExercised, outcome.signature);

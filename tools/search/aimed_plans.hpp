@@ -7,6 +7,12 @@
 
 namespace drydock::cli {
 
+// Returns true for a regression that has nothing to do with the plan, because no send has
+// succeeded.
+inline bool breaks_every_run(const scenarios::Outcome& outcome) {
+  return outcome.signature.starts_with("new/") && outcome.acked == 0;
+}
+
 class AimedPlans {
  public:
   // It leaves out the guarantees that the clusters, or the kinds of `generated`, do not have.

@@ -215,12 +215,16 @@ class BuildSearch final : public JarSearch {
                                const ExploredRun& wanted) const override {
     if (!is_aimed(wanted)) return JarSearch::run_alone(experiment, wanted);
     scenarios::Outcome outcome = run(experiment, wanted.drawn.trial, nullptr);
-    if (outcome.signature.starts_with("new/"))
+    if (breaks_every_run(outcome)) {
+      outcome.note += " No send has succeeded even before the faults, so the search ends.";
+    } else if (outcome.signature.starts_with("new/")) {
       outcome.note += " The guarantee is: " + aimed_.promise_of(wanted.drawn.trial.seed);
+    }
     return outcome;
   }
   void note(const ExploredRun& run) override {
     is_aimed(run) ? aimed_.count(run, coverage_) : JarSearch::note(run);
+    if (is_aimed(run) && breaks_every_run(run.outcome)) is_pointless_ = true;
     for (const std::string& feature : run.outcome.features) {
       if (feature.starts_with(kClosedFailure)) ++coverage_[feature];
     }

@@ -1,6 +1,8 @@
 #include "tools/search/release_comparison.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
@@ -13,7 +15,9 @@
 #include "scenarios/src/traced/jvm_profile.hpp"
 #include "scenarios/src/world_sim/runner.hpp"
 #include "tools/search/symptom_test.hpp"
+#include "tools/support/terminal.hpp"
 #include "tools/worlds/installation.hpp"
+#include "tools/worlds/search_path.hpp"
 #include "tools/worlds/world_options.hpp"
 
 namespace drydock::cli {
@@ -24,6 +28,19 @@ using scenarios::Trial;
 
 constexpr std::uint64_t kSeedsBetweenOrders = 1'000'003;
 constexpr std::int64_t kRecoveriesOfRelease = 600;
+
+// A worker's own standard error is shown only when it ends. The first call must precede the
+// workers.
+int error_stream_of_command() {
+  static const int descriptor = ::fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
+  return descriptor;
+}
+
+void report_progress(const std::string& text) {
+  if (environment_variable("DRYDOCK_PROGRESS") == "off") return;
+  const std::string line = fmt::format("drydock: {}\n", printable(text));
+  std::ignore = ::write(error_stream_of_command(), line.data(), line.size());
+}
 
 // What a comparison keeps of a run that has given an answer.
 struct RunSymptoms {
@@ -122,6 +139,11 @@ class Orders {
   }
   OrderedRun looking_for(const std::string& symptom) {
     return [this, symptom](int order) {
+      if (order > 0 && !runs_.contains(order)) {
+        report_progress(fmt::format("looking for {} with the plan of seed {} on {}, run {}",
+                                    symptom, trial_.seed, home_ ? "your build" : "the release",
+                                    order + 1));
+      }
       return at(order).transform([&](const RunSymptoms& run) { return run.all.contains(symptom); });
     };
   }
@@ -166,6 +188,8 @@ void compare_sweeps(JarFinding& finding, const SweptPlan& swept, const Orders& r
   Trial trial = release.trial();
   const std::string wanted = symptom_after(finding.symptom, trial.plan);
   trial.plan = swept.plan;
+  report_progress(
+      fmt::format("looking for {} in a sweep of seed {} on the release", wanted, trial.seed));
   const scenarios::Experiment experiment = release.load(trial);
   const std::optional<RunSymptoms> symptoms =
       cached(cache_file_of(experiment, trial, "sweep"),
@@ -204,12 +228,14 @@ std::string release_of_build(const std::string& version) {
 }
 
 ReleaseComparison::ReleaseComparison(reports::JarFacts build, std::string home)
-    : build_(std::move(build)), home_(std::move(home)) {}
+    : build_(std::move(build)), home_(std::move(home)) {
+  error_stream_of_command();
+}
 
 std::string ReleaseComparison::fetch_release(const scenarios::Drill& drill) {
   try {
     find_rocketmq(build_.compared_with, named_jdk(drill), std::nullopt,
-                  "name a published release with --rocketmq");
+                  "compare with another release by --rocketmq VERSION");
   } catch (const InputError& error) {
     obstacle_ = error.what();
   }

@@ -51,7 +51,7 @@ Branches TracedSearch::branches_for(const std::vector<Planned>& round, const Sto
   }
   const auto run_at = [this, &round, &rule, latest = std::make_shared<scenarios::Experiment>()](
                           std::uint64_t number) -> std::optional<WantedRun> {
-    if (rule.out_of_time() && !round[number].derived) return std::nullopt;
+    if ((is_pointless_ || rule.out_of_time()) && !round[number].derived) return std::nullopt;
     try {
       *latest = load(run_of(round[number]).drawn.trial);
     } catch (const scenarios::InputError&) {
@@ -68,7 +68,7 @@ std::optional<std::vector<ExploredRun>> TracedSearch::make_round(const std::vect
                                                                  const Take& take) {
   const auto work = [&](std::size_t i, const scenarios::FurtherRuns& began) {
     const ExploredRun each = run_of(round[i]);
-    if (rule.out_of_time() && (each.derived == 0 || starts_alone(each)))
+    if ((is_pointless_ || rule.out_of_time()) && (each.derived == 0 || starts_alone(each)))
       return scenarios::Outcome{.signature = kNotStarted};
     const scenarios::Experiment experiment = load(each.drawn.trial);
     scenarios::Outcome outcome =
@@ -113,7 +113,7 @@ bool TracedSearch::search(Seeds seeds, const StopRule& rule, Progress& progress,
       round.push_back({seeds.at(made), (made + 1) % kRepeatEvery == 0});
     if (round.empty()) return true;
     const auto finished = make_round(std::exchange(round, {}), rule, progress, take);
-    if (!finished) return false;
+    if (!finished || is_pointless_) return finished.has_value();
     for (ExploredRun& run : derive(*finished, rule.runs_left(made) > 0))
       round.push_back({.seed = run.drawn.trial.seed, .derived = std::move(run)});
   }

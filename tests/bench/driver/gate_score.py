@@ -67,5 +67,4 @@ def measure(part: str, program: Path) -> None:
         if part == HARMLESS:
             measure_harmless(program, Path(folder), FIRST_SEEDS)
         else:
-            names = [name for name in jar_mutations.MUTATIONS if name != HARMLESS]
-            measure_mutations(program, Path(folder), names)
+            measure_mutations(program, Path(folder), jar_mutations.SCORED)
