@@ -7,8 +7,7 @@ import sqlite3
 import sys
 
 import jar_mutations
-from command_test import wait_until
-from jars import WORLD, drill, main, run
+from jars import WORLD, command_test, drill, main, run
 
 GATE = ["explore", *WORLD, "--shrink-for", "0s", "--store", "runs.db"]
 
@@ -32,11 +31,15 @@ def hidden_regression(session):
     gate = gate_for(session, "checkpoint-ignored")
     session.expect("--exclude known does not hide it", [*gate, "--exclude", "known", "--runs", 2], 1)
     found = guarantees(session)
-    session.check("it breaks one guarantee", found == {"flush": "kept", "recovery": "BROKEN: new/not-in-queue"})
+    session.check(
+        "it breaks one guarantee", found == {"flush": "kept", "recovery": "BROKEN: new/not-in-queue"}
+    )
     finding = session.folder / "drydock-found/new-not-in-queue"
     jars = json.loads((finding / "repro.json").read_text())["jars"]
     session.check("the release is recorded", jars["compared_with"] == "5.3.3", jars)
-    session.check("no known defect is blamed", "checkpoint-ahead" not in (finding / "finding.txt").read_text())
+    session.check(
+        "no known defect is blamed", "checkpoint-ahead" not in (finding / "finding.txt").read_text()
+    )
 
 
 def replayed_regression(session):
@@ -92,7 +95,7 @@ def shared_failure(session):
 
 def interrupted_search(session):
     search = session.start(*GATE, "--mode", "single")
-    wait_until((session.folder / "runs.db").exists)
+    command_test.wait_until((session.folder / "runs.db").exists)
     search.send_signal(signal.SIGINT)
     output, _ = search.communicate()
     session.check("an interrupt gives 130", search.returncode == 130, search.returncode)
@@ -115,7 +118,9 @@ def unseen_pool(session):
             allow=["excused_loss"],
         )
         (result,) = run(session, f"a {role} passes", [path], 0)
-        session.check("with the loss that it allows", (result["loss"]["excused"] > 0) == allowed, result["loss"])
+        session.check(
+            "with the loss that it allows", (result["loss"]["excused"] > 0) == allowed, result["loss"]
+        )
 
 
 if __name__ == "__main__":
