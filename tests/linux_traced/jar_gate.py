@@ -62,10 +62,15 @@ def lost_replication(session):
 
 
 def moved_offsets(session):
-    gate = [*gate_for(session, "saved-offset-too-high"), "--mode", "single", "--runs", 4]
-    session.expect("an offset that is loaded one too high fails", gate, 1)
-    found = guarantees(session)["offsets"]
-    session.check("at its guarantee", found == "BROKEN: new/delivery-skipped", found)
+    for mutation, runs, guarantee, name in (
+        ("saved-offset-too-high", 4, "offsets", "new/delivery-skipped"),
+        ("saved-retry-too-high", 5, "retried", "new/retry-lost"),
+    ):
+        (session.folder / "runs.db").unlink(missing_ok=True)
+        gate = [*gate_for(session, mutation), "--mode", "single", "--kinds", "retried", "--runs", runs]
+        session.expect(f"{mutation} fails", gate, 1)
+        found = guarantees(session)
+        session.check("at its guarantee", found[guarantee] == f"BROKEN: {name}", found)
 
 
 def useless_build(session):

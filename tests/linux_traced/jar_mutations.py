@@ -133,6 +133,17 @@ MUTATIONS: dict[str, Mutation] = {
             r"obj.getOffsetTable().values().forEach(table -> table.replaceAll((queue, at) -> at + 1)); \g<0>",
         ),
     ),
+    "saved-retry-too-high": Mutation(
+        "The broker adds one to each offset of a retry topic when it loads the saved ones.",
+        "rocketmq-broker",
+        "org.apache.rocketmq.broker.offset.ConsumerOffsetManager",
+        Edit(
+            "decode",
+            r"this\.setOffsetTable",
+            r'obj.getOffsetTable().forEach((key, table) -> { if (key.startsWith("%RETRY%")) '
+            r"table.replaceAll((queue, at) -> at + 1); }); \g<0>",
+        ),
+    ),
     "no-start": Mutation(
         "The CommitLog cannot be loaded.",
         *_COMMIT_LOG,

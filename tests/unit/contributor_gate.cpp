@@ -116,7 +116,7 @@ TEST(AimedPlansTest, EachGuaranteeHasAPlanThatSuspendsNoSafety) {
 TEST(AimedPlansTest, OnlyAPassWithAllItsFaultsExercisesAGuarantee) {
   const AimedPlans plans = aimed_plans_for(RocketMqRelease::v4_9_4, {"single"});
   EXPECT_EQ(plans.not_exercised(counts_with(plans, {.verdict = reports::Verdict::pass})),
-            (std::vector<std::string>{"replication", "timed", "popped", "election", "majority"}));
+            (std::vector<std::string>{"replication", "majority", "election", "timed", "popped"}));
   const std::size_t all = plans.not_exercised({}).size();
   for (const scenarios::Outcome& outcome :
        {scenarios::Outcome{.verdict = reports::Verdict::pass, .faults_began_ns = {5, -1}},

@@ -16,6 +16,7 @@ namespace {
 
 using scenarios::InputError;
 using scenarios::Json;
+using AddKind = std::function<void(scenarios::Trial&)>;
 
 constexpr std::string_view kNotExercised = "not exercised: ";
 
@@ -67,8 +68,10 @@ std::string plan_text(const Json& entry, const faults::Arena& arena) {
 }
 
 faults::Plan parsed_plan(const std::string& text, const scenarios::Experiment& cluster,
-                         const std::string& lasts) {
-  scenarios::ScenarioText scenario = trial_of(cluster, cluster.cells.front(), 1).scenario;
+                         const std::string& lasts, const AddKind& add_kind) {
+  scenarios::Trial trial = trial_of(cluster, cluster.cells.front(), 1);
+  add_kind(trial);
+  scenarios::ScenarioText& scenario = trial.scenario;
   scenario.set_json("/expectations", "[]");
   scenario.set_json("/faults/plan", text);
   scenario.set("/phases/inject", lasts);
@@ -84,11 +87,12 @@ void remove_index_check(scenarios::ScenarioText& scenario) {
 }
 
 scenarios::DrawnTrial aimed_run(const Json& entry, const scenarios::Experiment& cluster,
-                                const reports::WorldRow& world, std::uint64_t seed) {
+                                const reports::WorldRow& world, std::uint64_t seed,
+                                const AddKind& add_kind) {
   const RealPlans plans({cluster}, /*unlimited=*/false, world);
   const std::string lasts = entry.at("lasts");
   const auto planner = [&](const faults::Arena& arena) {
-    faults::Plan plan = parsed_plan(plan_text(entry, arena), plans.cluster(0), lasts);
+    faults::Plan plan = parsed_plan(plan_text(entry, arena), plans.cluster(0), lasts, add_kind);
     if (may_lose_messages(plan, arena) ||
         suspended_by(plan, arena).contains(faults::Guarantee::durability))
       throw InputError("the settings allow a loss under its faults");
@@ -96,6 +100,7 @@ scenarios::DrawnTrial aimed_run(const Json& entry, const scenarios::Experiment& 
   };
   const auto generate = [&](const scenarios::Campaign& campaign, std::uint64_t own) {
     scenarios::DrawnTrial drawn = campaign.make(own, planner);
+    add_kind(drawn.trial);
     scenarios::ScenarioText& scenario = drawn.trial.scenario;
     scenario.set("/phases/inject", lasts);
     scenario.set("/phases/hold", "1 s");
@@ -133,9 +138,12 @@ AimedPlans::AimedPlans(const ExploreOptions& options,
     try {
       if (!kind.empty() && !generated.has_kind(kind))
         throw InputError("the search sends no such messages");
-      scenarios::DrawnTrial drawn = aimed_run(
-          entry, cluster_for(entry, generated.is_built_in(), clusters), *options.world, seed);
-      if (!kind.empty()) generated.add_kinds(drawn.trial, kind);
+      const auto add_kind = [&](scenarios::Trial& trial) {
+        if (!kind.empty()) generated.add_kinds(trial, kind);
+      };
+      scenarios::DrawnTrial drawn =
+          aimed_run(entry, cluster_for(entry, generated.is_built_in(), clusters), *options.world,
+                    seed, add_kind);
       if (generated.is_built_in()) {
         generated.fit_built_in(drawn.trial);
         set_keys(entry, behaviour_in(clusters.front().drill).release(), drawn.trial);
@@ -188,7 +196,8 @@ std::string AimedPlans::result_of(const Aim& aim, const SearchWorld::Coverage& c
   const auto feature = counts.lower_bound(prefix);
   if (feature != counts.end() && feature->first.starts_with(prefix))
     return feature->first.substr(prefix.size());
-  return fmt::format("{}{}", kNotExercised, aim.run ? "its plan was not run" : aim.obstacle);
+  return fmt::format("{}{}", kNotExercised,
+                     aim.run ? "the search ended before its result" : aim.obstacle);
 }
 
 std::string AimedPlans::summary(const SearchWorld::Coverage& counts) const {

@@ -137,12 +137,13 @@ class Orders {
     const auto make = [&] { return symptoms_of_run(experiment, trial.seed); };
     return runs_[order] = home_ ? make() : cached(cache_file_of(experiment, trial, "run"), make);
   }
-  OrderedRun looking_for(const std::string& symptom) {
-    return [this, symptom](int order) {
+  const char* name() const { return home_ ? "your build" : "the release"; }
+  // The first run of `suspect` has had the symptom.
+  OrderedRun looking_for(const std::string& symptom, const Orders& suspect) {
+    return [this, symptom, &suspect](int order) {
       if (order > 0 && !runs_.contains(order)) {
-        report_progress(fmt::format("looking for {} with the plan of seed {} on {}, run {}",
-                                    symptom, trial_.seed, home_ ? "your build" : "the release",
-                                    order + 1));
+        report_progress(fmt::format("seed {} has {} on {}; comparing, with run {} on {}",
+                                    trial_.seed, symptom, suspect.name(), order + 1, name()));
       }
       return at(order).transform([&](const RunSymptoms& run) { return run.all.contains(symptom); });
     };
@@ -161,8 +162,8 @@ Orders orders_of_release(Trial trial, const reports::JarFacts& build) {
 }
 
 void compare(JarFinding& finding, Orders& build, Orders& release, const std::string& version) {
-  const SymptomTest test =
-      test_symptom(build.looking_for(finding.symptom), release.looking_for(finding.symptom));
+  const SymptomTest test = test_symptom(build.looking_for(finding.symptom, build),
+                                        release.looking_for(finding.symptom, build));
   finding.origin = test.both_have_it()          ? Origin::release
                    : test.only_suspect_has_it() ? Origin::build
                                                 : Origin::unclear;
@@ -208,7 +209,7 @@ void add_closed(Orders& build, Orders& release, const std::set<std::string>& kno
   for (const auto& [symptom, name] : first.named) {
     const std::string feature = std::string(kClosedFailure) + name;
     if (known.contains(feature) || std::ranges::contains(features, feature)) continue;
-    if (test_symptom(release.looking_for(symptom), build.looking_for(symptom))
+    if (test_symptom(release.looking_for(symptom, release), build.looking_for(symptom, release))
             .only_suspect_has_it())
       features.push_back(feature);
   }
