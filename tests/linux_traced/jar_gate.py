@@ -75,7 +75,9 @@ def moved_offsets(session):
 
 def useless_build(session):
     session.expect("a build that cannot start fails", [*gate_for(session, "no-start"), "--jobs", 1], 1)
-    session.check("in its only run", rows(session, "SELECT signature FROM runs") == [("new/failed-start",)])
+    # The next run has already begun when the first result arrives.
+    names = rows(session, "SELECT signature FROM runs")
+    session.check("and the search ends", names in ([("new/failed-start",)] * runs for runs in (1, 2)), names)
     session.check("no guarantee is blamed", guarantees(session)["flush"].startswith("not exercised"))
 
 
@@ -115,14 +117,15 @@ def unseen_pool(session):
             session,
             {"do": "host.destroy", "on": "a", "when": "510 ms"},
             {"do": "operator.promote", "on": "b", "when": "1 s"},
-            topology={"brokers": {"a": {}, "b": {"role": "slave"}}},
+            topology={"name_servers": {"n": {}}, "brokers": {"a": {}, "b": {"role": "slave"}}},
+            phases={"prepare": "120 s", "warm": "1 s", "inject": "2 s", "heal": "10 s"},
             conf={"a": pool | {"brokerRole": role, "inSyncReplicas": 1 if allowed else 2}},
             load={"producers": {"p": {"rate": "50/s", "body": "100 B"}}},
             demands="safety",
             expectations=[],
             allow=["excused_loss"],
         )
-        (result,) = run(session, f"a {role} passes", [path], 0)
+        (result,) = run(session, f"the {role} passes", [path], 0)
         session.check(
             "with the loss that it allows", (result["loss"]["excused"] > 0) == allowed, result["loss"]
         )
