@@ -79,6 +79,13 @@ faults::Plan parsed_plan(const std::string& text, const scenarios::Experiment& c
   return draw_plan(loaded.cells.front(), 1);
 }
 
+// A DLedger broker without peers never fails over, and never waits for its flush.
+faults::Arena without_idle_elections(faults::Arena arena) {
+  if (arena.raft && std::ranges::count_if(arena.members, &faults::Member::is_broker) == 1)
+    arena.raft = arena.sync_flush = false;
+  return arena;
+}
+
 // RocketMQ's index forgets keys in some crashes, and these plans have other aims.
 void remove_index_check(scenarios::ScenarioText& scenario) {
   for (const std::string& place : scenario.inside("/expectations") | std::views::reverse) {
@@ -93,7 +100,7 @@ scenarios::DrawnTrial aimed_run(const Json& entry, const scenarios::Experiment& 
   const std::string lasts = entry.at("lasts");
   const auto planner = [&](const faults::Arena& arena) {
     faults::Plan plan = parsed_plan(plan_text(entry, arena), plans.cluster(0), lasts, add_kind);
-    if (may_lose_messages(plan, arena) ||
+    if (may_lose_messages(plan, without_idle_elections(arena)) ||
         suspended_by(plan, arena).contains(faults::Guarantee::durability))
       throw InputError("the settings allow a loss under its faults");
     return faults::DrawnPlan{std::move(plan), {}};

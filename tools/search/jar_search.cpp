@@ -122,7 +122,7 @@ class BuildSearch final : public JarSearch {
         finds_closed_(options.compared_with && release_ != options.real.version),
         aimed_(options, clusters, plans_),
         comparison_(with_release(facts.jars), present(options.real.home)) {
-    if (facts.jars) facts.jars->compared_with = release_;
+    facts.jars = with_release(facts.jars);
     subject += fmt::format(" in {}, compared with the release {}",
                            path_word(present(options.real.home)), release_);
     if (options.remote.dry_run) return;

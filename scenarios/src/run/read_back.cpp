@@ -125,7 +125,7 @@ AuditRequest request_to_read(const Cluster& cluster, const Node& node) {
   const bool look_twice = ha.is_elected();
   // The confirm offset of a real slave cannot be observed, so it gets the time of two heartbeats.
   const bool is_unobserved =
-      cluster.experiment.world().rocketmq && ha.controller_mode && !node.is_master();
+      cluster.experiment.world().rocketmq && ha.is_elected() && !node.is_master();
   const std::int64_t told_by_ns = cluster.world.timeline().now_ns() +
                                   (is_unobserved ? ha.heartbeat_interval.count_ns() * 2 : 0);
   request.dispatching = [&cluster, broker, commit_time, committed_by_ns, confirmed_by_ns,
