@@ -113,6 +113,22 @@ TEST(AimedPlansTest, EachGuaranteeHasAPlanThatSuspendsNoSafety) {
   }
 }
 
+TEST(AimedPlansTest, AKillOfABrokerThatIsStillStartingExercisesNothing) {
+  const AimedPlans plans = aimed_plans_for(kDefaultRelease, {"single"});
+  for (const auto& [back_s, exercises] : {std::pair(20, true), {33, false}, {40, false}}) {
+    reports::RunResult run;
+    run.replicas.push_back({.broker = "a", .host = "host-a"});
+    run.replicas.front().master_begins.push_back({.at_ns = Duration::s(back_s).count_ns()});
+    for (const auto& [kind, at_s] : {std::pair("operator.restart", 6), {"process.kill", 34}})
+      run.faults.push_back({.kind = kind, .target = "a", .began_ns = Duration::s(at_s).count_ns()});
+    scenarios::Outcome outcome{.verdict = reports::Verdict::pass};
+    AimedPlans::check_aim(run, outcome);
+    EXPECT_NE(std::ranges::contains(plans.not_exercised(counts_with(plans, outcome)), "restart"),
+              exercises)
+        << back_s;
+  }
+}
+
 TEST(AimedPlansTest, OnlyAPassWithAllItsFaultsExercisesAGuarantee) {
   const AimedPlans plans = aimed_plans_for(RocketMqRelease::v4_9_4, {"single"});
   EXPECT_EQ(plans.not_exercised(counts_with(plans, {.verdict = reports::Verdict::pass})),

@@ -5,8 +5,10 @@
 #include <ranges>
 
 #include "engine/config/release_keys.hpp"
+#include "engine/types/present.hpp"
 #include "faults/nemesis/jar_episodes.hpp"
 #include "reports/render/layout.hpp"
+#include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/experiment/jobs.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 #include "tools/support/terminal.hpp"
@@ -19,6 +21,7 @@ using scenarios::Json;
 using AddKind = std::function<void(scenarios::Trial&)>;
 
 constexpr std::string_view kNotExercised = "not exercised: ";
+constexpr std::string_view kStoppedTooEarly = "stopped too early";
 
 std::string feature_prefix(const std::string& guarantee) {
   return fmt::format("guarantee {}: ", guarantee);
@@ -123,6 +126,51 @@ scenarios::DrawnTrial aimed_run(const Json& entry, const scenarios::Experiment& 
   return plans.draw(seed, 0, random, generate);
 }
 
+// The times of the plans suit the built-in clusters. A user's broker can need longer to return, so
+// the faults after its first restart come later.
+void allow_for_restart(const scenarios::Drill& drill, scenarios::Trial& trial) {
+  const auto time_of = [](faults::Fault& fault) -> Duration& {
+    return std::get<faults::AtTime>(fault.when).since_armed;
+  };
+  std::set<Duration> restarts;
+  for (faults::Fault& fault : trial.plan.faults) {
+    if (restarts_target(fault) &&
+        std::ranges::contains(drill.brokers, fault.on.value, &scenarios::BrokerSpec::name))
+      restarts.insert(time_of(fault));
+  }
+  if (restarts.size() < 2) return;
+  const scenarios::TimingProfile& timing = drill.timing;
+  const Duration delay = scenarios::longest(timing.broker_stop) +
+                         scenarios::longest(timing.broker_start) +
+                         pre_touch_time(timing, drill.brokers.front().jvm.heap_bytes);
+  for (faults::Fault& fault : trial.plan.faults) {
+    if (time_of(fault) > *restarts.begin()) time_of(fault) += delay;
+  }
+  const std::optional<Duration> lasts =
+      scenarios::parse_duration(trial.scenario.at("/phases/inject"));
+  trial.scenario.set("/phases/inject", scenarios::text_of(present(lasts) + delay));
+}
+
+// Returns false if a broker was stopped again before any master had served since its last stop.
+bool stops_follow_service(const reports::RunResult& run) {
+  constexpr std::int64_t kServiceNsMin = Duration::s(2).count_ns();
+  std::int64_t previous_ns = -1;
+  for (const reports::FaultFact& fault : run.faults) {
+    const auto is_hit = [&](const reports::ReplicaFacts& each) { return fault.hits(each.broker); };
+    if ((fault.kind != "process.kill" && fault.kind != "operator.restart") ||
+        std::ranges::none_of(run.replicas, is_hit))
+      continue;
+    const auto has_served = [&](const reports::ReplicaFacts& replica) {
+      return std::ranges::any_of(replica.master_begins, [&](const reports::MasterBegin& begin) {
+        return begin.at_ns > previous_ns && begin.at_ns + kServiceNsMin <= fault.began_ns;
+      });
+    };
+    if (previous_ns >= 0 && std::ranges::none_of(run.replicas, has_served)) return false;
+    previous_ns = fault.began_ns;
+  }
+  return true;
+}
+
 void set_keys(const Json& entry, RocketMqRelease release, scenarios::Trial& trial) {
   const Json keys = entry.value("set", Json::object());
   for (const auto& [key, value] : keys.items()) {
@@ -154,6 +202,8 @@ AimedPlans::AimedPlans(const ExploreOptions& options,
       if (generated.is_built_in()) {
         generated.fit_built_in(drawn.trial);
         set_keys(entry, behaviour_in(clusters.front().drill).release(), drawn.trial);
+      } else {
+        allow_for_restart(clusters.front().drill, drawn.trial);
       }
       drawn.drill = "aimed-at-" + name;
       drawn.trial.scenario.set("/drill", drawn.drill);
@@ -181,6 +231,10 @@ std::string AimedPlans::promise_of(std::uint64_t seed) const {
   return run_of(seed)->trial.scenario.at("/title");
 }
 
+void AimedPlans::check_aim(const reports::RunResult& run, scenarios::Outcome& outcome) {
+  if (!stops_follow_service(run)) outcome.features.emplace_back(kStoppedTooEarly);
+}
+
 void AimedPlans::count(const ExploredRun& run, SearchWorld::Coverage& counts) const {
   const scenarios::Outcome& outcome = run.outcome;
   const auto result = [&outcome] -> std::string {
@@ -193,6 +247,8 @@ void AimedPlans::count(const ExploredRun& run, SearchWorld::Coverage& counts) co
       return fmt::format("{}its run ended with {}", kNotExercised, outcome.signature);
     if (std::ranges::any_of(outcome.faults_began_ns, [](std::int64_t at) { return at < 0; }))
       return fmt::format("{}one of its faults did not fire", kNotExercised);
+    if (std::ranges::contains(outcome.features, kStoppedTooEarly))
+      return fmt::format("{}the broker was not back in time for its second fault", kNotExercised);
     return "kept";
   };
   ++counts[feature_prefix(aim_of(run.drawn.trial.seed)->name) + result()];

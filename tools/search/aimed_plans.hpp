@@ -24,6 +24,8 @@ class AimedPlans {
   // Returns the sentence with the guarantee of an aimed seed.
   std::string promise_of(std::uint64_t seed) const;
 
+  // Marks the outcome for `count` if the faults have not met what they aim at.
+  static void check_aim(const reports::RunResult& run, scenarios::Outcome& outcome);
   // Adds the finished run of an aimed seed to the counts, which shards can add up.
   void count(const ExploredRun& run, SearchWorld::Coverage& counts) const;
   // Returns the lines of the summary that say what became of each guarantee.

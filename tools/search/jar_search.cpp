@@ -206,7 +206,14 @@ class BuildSearch final : public JarSearch {
       faults::Plan swept = plans_.draw(trial.seed).trial.plan;
       if (swept != trial.plan) options.swept = {std::move(swept), plans_.guarantees_in(trial.seed)};
     }
-    return comparison_.review_of(trial, std::move(options));
+    FindingReview compare = comparison_.review_of(trial, std::move(options));
+    if (aimed_.run_of(trial.seed) == nullptr) return compare;
+    return [compare = std::move(compare)](const reports::RunResult& run,
+                                          std::vector<JarFinding>& findings,
+                                          scenarios::Outcome& outcome) {
+      AimedPlans::check_aim(run, outcome);
+      compare(run, findings, outcome);
+    };
   }
   bool starts_alone(const ExploredRun& run) const override {
     return is_aimed(run) || JarSearch::starts_alone(run);
