@@ -98,8 +98,8 @@ jar_tests = {
   'linux_records.py': ['drawn_records'],
 }
 jar_gate = ['loss', 'refusals', 'answer', 'rebalance', 'bad_upgrades', 'missing_release', 'changed_keys',
-  'failed_rollback', 'bad_searches', 'finding', 'module_options', 'deployment', 'beyond_model',
-  'version_manager', 'divergence', 'separate_proxy', 'access_1', 'steps', 'warning_gate', 'two_branches',
+  'bad_searches', 'finding', 'module_options', 'deployment', 'beyond_model',
+  'version_manager', 'divergence', 'access_1', 'steps', 'warning_gate', 'two_branches',
   'hidden_regression', 'interrupted_search']
 foreach file, parts : jar_tests
   foreach part : parts
