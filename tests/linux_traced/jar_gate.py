@@ -61,10 +61,11 @@ def lost_replication(session):
     session.check("at its guarantee", guarantees(session) == {"replication": "BROKEN: new/not-in-log"})
 
 
-def moved_offsets(session):
+def small_errors(session):
     for mutation, runs, guarantee, name in (
         ("saved-offset-too-high", 4, "offsets", "new/delivery-skipped"),
         ("saved-retry-too-high", 5, "retried", "new/retry-lost"),
+        ("halved-retry", 5, "retried", "new/corruption"),
     ):
         (session.folder / "runs.db").unlink(missing_ok=True)
         gate = [*gate_for(session, mutation), "--mode", "single", "--kinds", "retried", "--runs", runs]
@@ -73,11 +74,20 @@ def moved_offsets(session):
         session.check("at its guarantee", found[guarantee] == f"BROKEN: {name}", found)
 
 
+def own_time_outs(session):
+    """By default, the broker waits as long for its slave as the producer waits for the broker."""
+    common = "brokerName=g\ntotalReplicas=2\ninSyncReplicas=2\ntimerWheelEnable=false\n"
+    (session.folder / "master.conf").write_text(common + "brokerId=0\nbrokerRole=SYNC_MASTER\n")
+    (session.folder / "slave.conf").write_text(common + "brokerId=1\nbrokerRole=SLAVE\n")
+    gate = [*gate_for(session, "slave-time-out-succeeds"), "--conf", "master.conf", "--conf", "slave.conf"]
+    session.expect("a time-out that counts as a success fails", [*gate, "--shard", "3/3", "--runs", 1], 1)
+    session.check("at its guarantee", guarantees(session) == {"replication": "BROKEN: new/not-in-log"})
+
+
 def useless_build(session):
     session.expect("a build that cannot start fails", [*gate_for(session, "no-start"), "--jobs", 1], 1)
-    # The next run has already begun when the first result arrives.
     names = rows(session, "SELECT signature FROM runs")
-    session.check("and the search ends", names in ([("new/failed-start",)] * runs for runs in (1, 2)), names)
+    session.check("in its only run", names == [("new/failed-start",)], names)
     session.check("no guarantee is blamed", guarantees(session)["flush"].startswith("not exercised"))
 
 
@@ -137,7 +147,8 @@ if __name__ == "__main__":
             hidden_regression,
             replayed_regression,
             lost_replication,
-            moved_offsets,
+            small_errors,
+            own_time_outs,
             useless_build,
             harmless_build,
             shared_failure,

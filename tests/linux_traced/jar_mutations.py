@@ -144,6 +144,22 @@ MUTATIONS: dict[str, Mutation] = {
             r"table.replaceAll((queue, at) -> at + 1); }); \g<0>",
         ),
     ),
+    "halved-retry": Mutation(
+        "A message that a consumer sends back loses the second half of its body.",
+        "rocketmq-broker",
+        "org.apache.rocketmq.broker.processor.AbstractSendMessageProcessor",
+        Edit(
+            "consumerSendMsgBack",
+            r"(?<=setBody\()\w+\.getBody\(\)",
+            r"java.util.Arrays.copyOf(\g<0>, \g<0>.length / 2)",
+        ),
+    ),
+    "slave-time-out-succeeds": Mutation(
+        "A SYNC_MASTER reports success when its wait for the slave times out.",
+        "rocketmq-store",
+        "org.apache.rocketmq.store.ha.GroupTransferService",
+        Edit("doWaitTransfer", r"FLUSH_SLAVE_TIMEOUT", "PUT_OK"),
+    ),
     "no-start": Mutation(
         "The CommitLog cannot be loaded.",
         *_COMMIT_LOG,

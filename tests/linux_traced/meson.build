@@ -80,7 +80,7 @@ jar_tests = {
     'access_1_upgraded', 'local_access', 'access_2', 'refused_access', 'cut_off_group', 'silent_group',
     'hidden_outage'],
   'jar_gate.py': ['hidden_regression', 'replayed_regression', 'lost_replication', 'harmless_build',
-    'moved_offsets', 'useless_build', 'shared_failure', 'interrupted_search', 'unseen_pool'],
+    'small_errors', 'own_time_outs', 'useless_build', 'shared_failure', 'interrupted_search', 'unseen_pool'],
   'jar_releases.py': ['every_release'],
   'jar_search.py': ['bad_searches', 'finding', 'patched', 'shrunk_finding', 'shards', 'found_defects',
     'late_request'],

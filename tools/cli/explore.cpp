@@ -112,9 +112,10 @@ std::string finish_examples(const ExplorationReport& report, FailureFolders& fol
       // The last successful step of shrinking is already saved.
     }
     if (!run.outcome.failed()) continue;
-    text += fmt::format("\n{}: seed {}, {}, {}\n{}{}", signature, run.drawn.trial.seed,
-                        run.drawn.drill, printable(reports::text_of(run.drawn.cell)), description,
-                        world.how_to_see(folders.current(signature)));
+    text +=
+        fmt::format("\n{}: seed {}, {}{}{}\n{}{}", signature, run.drawn.trial.seed, run.drawn.drill,
+                    run.drawn.cell.empty() ? "" : ", ", printable(reports::text_of(run.drawn.cell)),
+                    description, world.how_to_see(folders.current(signature)));
     if (folders.current(signature) != folders.best(signature))
       text += "  The example of an earlier exploration was kept too:\n" +
               world.how_to_see(folders.best(signature));

@@ -126,12 +126,20 @@ scenarios::DrawnTrial aimed_run(const Json& entry, const scenarios::Experiment& 
   return plans.draw(seed, 0, random, generate);
 }
 
+Duration& time_of(faults::Fault& fault) { return std::get<faults::AtTime>(fault.when).since_armed; }
+
+void delay_faults_after(Duration time, Duration delay, scenarios::Trial& trial) {
+  for (faults::Fault& fault : trial.plan.faults) {
+    if (time_of(fault) > time) time_of(fault) += delay;
+  }
+  const std::optional<Duration> lasts =
+      scenarios::parse_duration(trial.scenario.at("/phases/inject"));
+  trial.scenario.set("/phases/inject", scenarios::text_of(present(lasts) + delay));
+}
+
 // The times of the plans suit the built-in clusters. A user's broker can need longer to return, so
 // the faults after its first restart come later.
 void allow_for_restart(const scenarios::Drill& drill, scenarios::Trial& trial) {
-  const auto time_of = [](faults::Fault& fault) -> Duration& {
-    return std::get<faults::AtTime>(fault.when).since_armed;
-  };
   std::set<Duration> restarts;
   for (faults::Fault& fault : trial.plan.faults) {
     if (restarts_target(fault) &&
@@ -140,15 +148,22 @@ void allow_for_restart(const scenarios::Drill& drill, scenarios::Trial& trial) {
   }
   if (restarts.size() < 2) return;
   const scenarios::TimingProfile& timing = drill.timing;
-  const Duration delay = scenarios::longest(timing.broker_stop) +
+  delay_faults_after(*restarts.begin(),
+                     scenarios::longest(timing.broker_stop) +
                          scenarios::longest(timing.broker_start) +
-                         pre_touch_time(timing, drill.brokers.front().jvm.heap_bytes);
-  for (faults::Fault& fault : trial.plan.faults) {
-    if (time_of(fault) > *restarts.begin()) time_of(fault) += delay;
-  }
-  const std::optional<Duration> lasts =
-      scenarios::parse_duration(trial.scenario.at("/phases/inject"));
-  trial.scenario.set("/phases/inject", scenarios::text_of(present(lasts) + delay));
+                         pre_touch_time(timing, drill.brokers.front().jvm.heap_bytes),
+                     trial);
+}
+
+// A user's broker can also wait longer for its flush or its slave. What it answers then must reach
+// the producer before the crash.
+void allow_for_time_outs(const BrokerConfiguration& broker, faults::Fault& stall,
+                         scenarios::Trial& trial) {
+  const Duration wait = std::max(broker.store.sync_flush_timeout, broker.ha.slave_timeout);
+  stall.lasts = present(stall.lasts) + wait;
+  delay_faults_after(time_of(stall), wait, trial);
+  for (const std::string& producer : trial.scenario.inside("/load/producers"))
+    trial.scenario.set(producer + "/timeout", scenarios::text_of(wait + Duration::s(2)));
 }
 
 // Returns false if a broker was stopped again before any master had served since its last stop.
@@ -204,6 +219,10 @@ AimedPlans::AimedPlans(const ExploreOptions& options,
         set_keys(entry, behaviour_in(clusters.front().drill).release(), drawn.trial);
       } else {
         allow_for_restart(clusters.front().drill, drawn.trial);
+        if (entry.contains("stall")) {
+          allow_for_time_outs(master_of(clusters.front().drill, clusters.front().cells.front()),
+                              drawn.trial.plan.faults.at(entry.at("stall")), drawn.trial);
+        }
       }
       drawn.drill = "aimed-at-" + name;
       drawn.trial.scenario.set("/drill", drawn.drill);

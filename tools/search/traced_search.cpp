@@ -15,6 +15,9 @@ namespace {
 
 constexpr const char* kNotStarted = "not started";
 
+// It ends the workers of a round.
+struct PointlessSearch : std::exception {};
+
 }  // namespace
 
 TracedSearch::TracedSearch(const ExploreOptions& options)
@@ -51,7 +54,7 @@ Branches TracedSearch::branches_for(const std::vector<Planned>& round, const Sto
   }
   const auto run_at = [this, &round, &rule, latest = std::make_shared<scenarios::Experiment>()](
                           std::uint64_t number) -> std::optional<WantedRun> {
-    if ((is_pointless_ || rule.out_of_time()) && !round[number].derived) return std::nullopt;
+    if (rule.out_of_time() && !round[number].derived) return std::nullopt;
     try {
       *latest = load(run_of(round[number]).drawn.trial);
     } catch (const scenarios::InputError&) {
@@ -68,7 +71,7 @@ std::optional<std::vector<ExploredRun>> TracedSearch::make_round(const std::vect
                                                                  const Take& take) {
   const auto work = [&](std::size_t i, const scenarios::FurtherRuns& began) {
     const ExploredRun each = run_of(round[i]);
-    if ((is_pointless_ || rule.out_of_time()) && (each.derived == 0 || starts_alone(each)))
+    if (rule.out_of_time() && (each.derived == 0 || starts_alone(each)))
       return scenarios::Outcome{.signature = kNotStarted};
     const scenarios::Experiment experiment = load(each.drawn.trial);
     scenarios::Outcome outcome =
@@ -95,9 +98,14 @@ std::optional<std::vector<ExploredRun>> TracedSearch::make_round(const std::vect
       return fmt::print(stderr, "drydock: a crash state of seed {}, {}\n", round[i].seed, result);
     progress.remark(fmt::format("seed {}, {}", round[i].seed, result));
     progress.step();
+    if (is_pointless_) throw PointlessSearch();
   };
   Branches branches = branches_for(round, rule);
-  if (pool_.run_until_interrupted(branches, work, done).interrupted) return std::nullopt;
+  try {
+    if (pool_.run_until_interrupted(branches, work, done).interrupted) return std::nullopt;
+  } catch (const PointlessSearch&) {
+    return std::vector<ExploredRun>();
+  }
   return finished | std::views::values | std::ranges::to<std::vector>();
 }
 

@@ -46,7 +46,7 @@ class TracedSearch : public SearchWorld {
   ExploreOptions options_;
   std::string replay_flags_;  // They follow the file in the command that repeats a failure.
   Coverage coverage_;
-  bool is_pointless_ = false;  // If `note` sets it, no further seed is started.
+  bool is_pointless_ = false;  // If `note` sets it, the search ends at once.
   // The cores wait for each other at the end of a round. Rounds grow from this size.
   std::int64_t first_runs_per_job_ = kRunsPerJobMax;
 
