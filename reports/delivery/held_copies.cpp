@@ -4,6 +4,8 @@
 #include <limits>
 #include <set>
 
+#include "reports/record/cut_bodies.hpp"
+
 namespace drydock::reports {
 namespace {
 
@@ -89,6 +91,7 @@ std::vector<HeldCopy> take_held(const History& history, FinalStore& store, Ended
   std::vector<HeldCopy> held;
   PackedTable<StoredCopy> others;
   for (StoredCopy copy : store.copies) {
+    if (is_cut_short(copy, history)) copy.intact = false;
     const auto found = records.find({copy.group, copy.physical_offset});
     if (found != records.end()) {
       const DeferredRecord& record = *found->second;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/types/ensure.hpp"
+#include "reports/record/cut_bodies.hpp"
 #include "reports/record/expiry.hpp"
 
 namespace drydock::reports {
@@ -52,16 +53,10 @@ void add_damage(std::string what, LossReport& report) {
   if (report.damage.size() < kDamageNamed) report.damage.push_back(std::move(what));
 }
 
-// The audit cannot tell a whole body from its first part. Only a drill's own clients number their
-// attempts, and only their bodies are stored as they were recorded.
-bool is_cut_short(const StoredCopy& copy, const SendRecord& send) {
-  return copy.attempt != 0 && copy.body_bytes > 0 && copy.body_bytes < send.body_bytes;
-}
-
-void count_copy(const FinalStore& store, const StoredCopy& copy, const SendRecord& send,
+void count_copy(const FinalStore& store, const StoredCopy& copy, const History& history,
                 std::int32_t index, Found& found, LossReport& report) {
   if (copy.in_queue && ++found.copies > 1) ++report.duplicates;
-  if (!copy.intact || is_cut_short(copy, send)) {
+  if (!copy.intact || is_cut_short(copy, history)) {
     add_damage(store.log_named(copy.group) + " at " + std::to_string(copy.physical_offset) +
                    ": message " + std::to_string(copy.key) + " differs from what was sent",
                report);
@@ -92,7 +87,7 @@ void count_copies(const History& history, const FinalStore& store, FoundList& fi
         ++report.phantoms;
     } else {
       Found found = findings.of(copy.key);
-      count_copy(store, copy, history.sends.get(copy.key - 1, buffer), index, found, report);
+      count_copy(store, copy, history, index, found, report);
       findings.set(copy.key, found);
     }
   }

@@ -66,9 +66,11 @@ def small_errors(session):
         ("saved-offset-too-high", 4, "offsets", "new/delivery-skipped"),
         ("saved-retry-too-high", 5, "retried", "new/retry-lost"),
         ("halved-retry", 5, "retried", "new/corruption"),
+        ("emptied-delay", 5, "delayed", "new/corruption"),
     ):
         (session.folder / "runs.db").unlink(missing_ok=True)
-        gate = [*gate_for(session, mutation), "--mode", "single", "--kinds", "retried", "--runs", runs]
+        kinds = "ordinary" if guarantee == "offsets" else guarantee
+        gate = [*gate_for(session, mutation), "--mode", "single", "--kinds", kinds, "--runs", runs]
         session.expect(f"{mutation} fails", gate, 1)
         found = guarantees(session)
         session.check("at its guarantee", found[guarantee] == f"BROKEN: {name}", found)

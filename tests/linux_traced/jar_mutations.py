@@ -154,6 +154,12 @@ MUTATIONS: dict[str, Mutation] = {
             r"java.util.Arrays.copyOf(\g<0>, \g<0>.length / 2)",
         ),
     ),
+    "emptied-delay": Mutation(
+        "A delayed message loses its body when it becomes due.",
+        "rocketmq-broker",
+        "org.apache.rocketmq.broker.schedule.ScheduleMessageService",
+        Edit("messageTimeUp", r"(?<=setBody\()\w+\.getBody\(\)", "new byte[0]"),
+    ),
     "slave-time-out-succeeds": Mutation(
         "A SYNC_MASTER reports success when its wait for the slave times out.",
         "rocketmq-store",
