@@ -12,6 +12,9 @@ constexpr std::array kProgramFaultKinds = {
     FaultKind::process_kill,    FaultKind::process_kill,     FaultKind::process_kill,
     FaultKind::host_power_loss, FaultKind::host_power_loss,  FaultKind::process_pause,
     FaultKind::net_partition,   FaultKind::operator_restart, FaultKind::disk_hang};
+constexpr std::array kPeerFaultKinds = {FaultKind::host_power_loss, FaultKind::host_power_loss,
+                                        FaultKind::net_partition, FaultKind::net_partition,
+                                        FaultKind::process_kill};
 
 template <class List>
 const auto& one_of(const List& list, RandomStream& random) {
@@ -27,6 +30,8 @@ Fault draw_program_fault(const ProgramArena& arena, RandomStream& random) {
                           : hits_cluster   ? arena.brokers
                                            : arena.programs,
                           random);
+  if (!arena.roles.empty() && !hits_cluster && random.chance(1, 2))
+    fault.on = {Selector::By::role, one_of(arena.roles, random)};
   fault.when = AtTime{Duration::ms(random.between(0, kProgramInject.count_ms() - 1))};
   if (!arena.facts.empty() && random.chance(1, 3)) {
     fault.when = AtCrashPoint{
@@ -38,12 +43,37 @@ Fault draw_program_fault(const ProgramArena& arena, RandomStream& random) {
   return fault;
 }
 
+// Replication hides the faults of one server. So these hit all peers at once, or separate one of
+// them from the others while its clients still reach it.
+void add_faults_of_peers(const ProgramArena& arena, Fault fault, RandomStream& random, Plan& plan) {
+  if (!std::holds_alternative<AtTime>(fault.when))
+    fault.when = AtTime{Duration::ms(random.between(0, kProgramInject.count_ms() - 1))};
+  fault.kind = one_of(kPeerFaultKinds, random);
+  for (const std::string& name : arena.peers) {
+    const Selector peer{Selector::By::name, name};
+    if (fault.kind != FaultKind::net_partition) {
+      fault.on = peer;
+    } else if (fault.on == peer) {
+      continue;
+    } else {
+      fault.separation.from = peer;
+    }
+    plan.faults.push_back(fault);
+  }
+}
+
 }  // namespace
 
 Plan draw_program_faults(const ProgramArena& arena, RandomStream& random) {
   Plan plan;
-  for (std::int64_t left = random.between(1, kProgramFaultsMax); left > 0; --left)
-    plan.faults.push_back(draw_program_fault(arena, random));
+  for (std::int64_t left = random.between(1, kProgramFaultsMax); left > 0; --left) {
+    const Fault fault = draw_program_fault(arena, random);
+    if (arena.peers.size() > 1 && random.chance(1, 3)) {
+      add_faults_of_peers(arena, fault, random, plan);
+    } else {
+      plan.faults.push_back(fault);
+    }
+  }
   return plan;
 }
 

@@ -10,7 +10,10 @@ struct ProgramArena {
   std::vector<std::string> programs;  // Those that start again after a fault.
   std::vector<std::string> brokers;
   std::vector<std::string> name_servers;
-  std::vector<std::string> facts;  // Those that programs print during the load.
+  std::vector<std::string> facts;       // Those that programs print during the load.
+  std::vector<std::string> roles = {};  // Those that programs show with a line.
+  // The servers that may replicate between each other, in a drill without brokers.
+  std::vector<std::string> peers = {};
 };
 
 // A fault with a time begins within this span.

@@ -75,7 +75,7 @@ std::optional<std::string> Scheduler::refuse(const Fault& fault, std::size_t ind
   if (fault.kind >= FaultKind::count_) return what + ": there is no such kind of fault";
   const Subject subject = entry_of(fault.kind).subject;
   const std::vector<std::string> meant = meant_by(fault);
-  if (meant.empty())
+  if (meant.empty() && !targets_.may_be_vacant(fault.on))
     return what + ": there is no such " + (is_process(subject) ? "process" : "host");
   for (const std::string& target : meant) {
     if (const std::optional<std::string> why = refuse_target(fault, target))
@@ -85,7 +85,7 @@ std::optional<std::string> Scheduler::refuse(const Fault& fault, std::size_t ind
   if (fault.kind == FaultKind::net_stray_client && (!from || hosts_meant(*from).empty())) {
     return what + ": there is no host for it";
   }
-  if (from && hosts_meant(*from).empty())
+  if (from && hosts_meant(*from).empty() && !targets_.may_be_vacant(*from))
     return what + " from " + text_of(*from) + ": there is no such host";
   const auto* const after = std::get_if<AfterFault>(&fault.when);
   if (after != nullptr && after->index >= index) return what + ": it must follow an earlier fault";

@@ -58,6 +58,8 @@ class Targets {
   virtual std::string process_meant(const Selector& selector) = 0;
   // Returns the selected host, or the host of the selected process, or an empty string.
   virtual std::string host_meant(const Selector& selector) = 0;
+  // Returns true for a role that nobody may have at times. A fault then misses.
+  virtual bool may_be_vacant(const Selector& /*selector*/) { return false; }
   // Returns the hosts with a label such as "zone=a".
   virtual std::vector<std::string> hosts_labelled(const std::string& label) = 0;
   // Returns the other hosts of this host's machine.

@@ -30,6 +30,21 @@ inline constexpr MetricSource kCheckedKeys{"keys", examine_checks<Kind>, "no key
                                            kCheckRemedy};
 inline constexpr MetricSource kOwnPrograms{"programs", examine_programs, "", kCheckRemedy};
 
+inline Examined examine_pauses(const RunResult& run, const Expectation& /*expectation*/) {
+  if (!run.application || !run.application->longest_pause_ns())
+    return {.no_value = "no checked fact of a server or a client had a key during a fault"};
+  return {1};
+}
+inline constexpr MetricSource kPausedFacts{"facts", examine_pauses, "", kCheckRemedy};
+
+inline Examined examine_assertions(const RunResult& run, const Expectation& /*expectation*/) {
+  if (!run.application || run.application->assertions.empty())
+    return {.no_value = "no program has reported an assertion"};
+  return {std::ssize(run.application->assertions)};
+}
+inline constexpr MetricSource kAssertions{"assertions", examine_assertions, "",
+                                          "Add assertions to a program."};
+
 template <CheckKind Kind>
 constexpr MetricDef check_metric(std::string_view name, std::string_view description) {
   return {.metric = metric_of(Kind),
@@ -67,6 +82,25 @@ inline constexpr MetricDef kCheckMetrics[] = {
        if (!run.application) return sum;
        for (const auto& [group, count] : run.application->redeliveries) sum += count;
        return sum;
+     }},
+    {.metric = Metric::check_longest_pause,
+     .source = kPausedFacts,
+     .name = "check.longest_pause",
+     .description = "The longest time without a new key of a checked fact, after the first fault. "
+                    "This is the outage that the clients saw.",
+     .value = [](const RunResult& run, const Expectation&) -> MetricValue {
+       return run.application ? run.application->longest_pause_ns().value_or(0) : 0;
+     },
+     .unit = MetricDef::Unit::time,
+     .needs = MetricDef::kFault,
+     .if_false = Verdict::slo},
+    {.metric = Metric::check_assertions,
+     .source = kAssertions,
+     .name = "check.assertions",
+     .description = "Assertions in the programs' own code that were broken.",
+     .value = [](const RunResult& run, const Expectation&) -> MetricValue {
+       if (!run.application) return 0;
+       return std::ranges::count_if(run.application->assertions, &AssertionReport::is_broken);
      }},
 };
 

@@ -1211,7 +1211,8 @@ std::span<const Metric> damage_metrics() {
                                                  Metric::check_unexpected,
                                                  Metric::check_repeated,
                                                  Metric::check_out_of_order,
-                                                 Metric::check_stalls});
+                                                 Metric::check_stalls,
+                                                 Metric::check_assertions});
   return kDamage;
 }
 

@@ -116,7 +116,13 @@ constexpr bool applies_to_programs(Metric metric, bool has_sends) {
   using enum Metric;
   constexpr std::array kUnseen = {send_failed, status,        send_error_peak,  unknown_absent,
                                   phantoms,    route_changes, route_unwritable, retry_failures};
+  constexpr std::array kOfTakeovers = {
+      stale_reads,        foreign_writes, takeovers,          interrupted_recoveries,
+      dual_writers,       blind_renewals, unfenced_takeovers, masterless,
+      needless_handovers, unreserved,     two_masters,        rto_service};
   return metric >= check_missing || metric == corruption ||
+         std::ranges::count(kOfTakeovers, metric) > 0 ||
+         (metric >= pod_evictions && metric <= pod_forced_detaches) ||
          (has_sends && std::ranges::count(kUnseen, metric) == 0);
 }
 

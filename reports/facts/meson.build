@@ -1,4 +1,5 @@
 checker_sources += files(
+  'assertions.cpp',
   'checks.cpp',
   'facts.cpp',
   'key_index.cpp',

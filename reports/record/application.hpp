@@ -1,6 +1,7 @@
 // What a drill asks of the user's own programs, and what a run has shown about them.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -8,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/record/detailed_stage.hpp"
 #include "reports/record/doubt.hpp"
 
 namespace drydock::reports {
@@ -123,6 +125,38 @@ struct MessageCounts {
   friend bool operator==(const MessageCounts&, const MessageCounts&) = default;
 };
 
+// An HA mode has started a program again, on another host or on the same one.
+struct ProgramTakeover {
+  std::string program;
+  std::string from;  // These two are hosts.
+  std::string to;
+  std::int64_t began_ns = 0;  // When the fault began, or when the program ended by itself.
+  std::int64_t ready_ns = 0;
+  DetailedStageTimes stages_ns = {};
+
+  friend bool operator==(const ProgramTakeover&, const ProgramTakeover&) = default;
+};
+
+// An assertion in a program's own code. All programs that report the same one share it.
+struct AssertionReport {
+  std::string kind;  // "always", "sometimes", "reachable" or "unreachable".
+  std::string message;
+  std::string location = {};
+  bool must_be_reached = false;
+  bool is_demanded = true;  // If it is false, the drill needs no evidence that it was reached.
+  bool held = false;
+  // The rest is about the first time that it was broken.
+  std::int64_t broken_ns = -1;
+  std::string program = {};
+  std::string details = {};
+
+  bool is_broken() const { return broken_ns >= 0; }
+  bool is_open() const { return must_be_reached && !held && !is_broken(); }
+  std::string text() const { return kind + ": " + message; }
+
+  friend bool operator==(const AssertionReport&, const AssertionReport&) = default;
+};
+
 struct ApplicationReport {
   bool has_own_load = false;  // Drydock's producers have run too.
   std::vector<ProgramSummary> programs = {};
@@ -135,6 +169,23 @@ struct ApplicationReport {
   MessageCounts messages = {};
   // The cluster took no writes at the end, and the drill does not demand that it recovers.
   bool cluster_is_down = false;
+  // It has a value if an HA mode runs the programs.
+  std::optional<std::vector<ProgramTakeover>> takeovers = std::nullopt;
+  std::vector<AssertionReport> assertions = {};
+
+  // Returns the longest time without a new key of a fact that a check needs.
+  std::optional<std::int64_t> longest_pause_ns() const {
+    std::optional<std::int64_t> longest;
+    for (const FactSummary& fact : facts) {
+      const auto needs_it = [&fact](const CheckReport& report) {
+        return report.check.at_least > 0 &&
+               (report.check.fact == fact.name || report.check.in == fact.name);
+      };
+      if (fact.longest_gap_ns >= 0 && std::ranges::any_of(checks, needs_it))
+        longest = std::max(longest, std::optional(fact.longest_gap_ns));
+    }
+    return longest;
+  }
 
   friend bool operator==(const ApplicationReport&, const ApplicationReport&) = default;
 };

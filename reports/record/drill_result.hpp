@@ -151,6 +151,8 @@ enum class Metric : std::uint8_t {
   check_out_of_order,
   check_stalls,
   check_redeliveries,
+  check_longest_pause,
+  check_assertions,
   count_,
 };
 // Drydock 0.1.0 measured the metrics up to this one. New metrics are added at the end.

@@ -7,6 +7,7 @@
 
 #include "reports/record/numbers.hpp"
 #include "reports/render/judgement_json.hpp"
+#include "reports/render/program_takeovers.hpp"
 
 namespace drydock::reports {
 
@@ -18,6 +19,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProgramSummary, name, starts, crashes, last_c
                                    half_messages, committed, calls)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageCounts, sent, acknowledged, one_way, stored, delivered,
                                    committed, retried, dead, longest_delay_ns, undecoded)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(AssertionReport, kind, message, location, must_be_reached,
+                                   is_demanded, held, broken_ns, program, details)
 
 namespace {
 
@@ -84,17 +87,15 @@ CheckFigure figure_of_checks(auto member, std::optional<CheckKind> kind, bool ne
   };
 }
 
-std::optional<std::int64_t> longest_silence(const ApplicationReport& application) {
-  std::optional<std::int64_t> longest;
-  for (const FactSummary& fact : application.facts) {
-    const auto needs_it = [&fact](const CheckReport& report) {
-      return report.check.at_least > 0 &&
-             (report.check.fact == fact.name || report.check.in == fact.name);
-    };
-    if (fact.longest_gap_ns >= 0 && std::ranges::any_of(application.checks, needs_it))
-      longest = std::max(longest, std::optional(fact.longest_gap_ns));
-  }
-  return longest;
+std::optional<std::int64_t> moves_between_hosts(const ApplicationReport& application) {
+  if (!application.takeovers) return std::nullopt;
+  return std::ranges::count_if(*application.takeovers,
+                               [](const ProgramTakeover& each) { return each.from != each.to; });
+}
+
+std::optional<std::int64_t> broken_assertions(const ApplicationReport& application) {
+  if (application.assertions.empty()) return std::nullopt;
+  return std::ranges::count_if(application.assertions, &AssertionReport::is_broken);
 }
 
 std::optional<std::int64_t> longest_delay(const ApplicationReport& application) {
@@ -126,7 +127,7 @@ std::string stage_in_column(const CellResult& cell, CheckKind kind) {
 
 bool fails_check(const RunResult& run) {
   return run.verdict != Verdict::pass && run.verdict != Verdict::inconclusive && run.application &&
-         (!run.application->stalls.empty() ||
+         (!run.application->stalls.empty() || broken_assertions(*run.application) > 0 ||
           std::ranges::any_of(run.application->checks, [](const CheckReport& report) {
             return report.answered && report.failed > 0;
           }));
@@ -137,15 +138,18 @@ bool fails_check(const RunResult& run) {
 nlohmann::json application_json(const ApplicationReport& application) {
   nlohmann::json checks = nlohmann::json::array();
   for (const CheckReport& report : application.checks) checks.push_back(check_json(report));
-  return {{"has_own_load", application.has_own_load},
-          {"programs", application.programs},
-          {"facts", application.facts},
-          {"checks", checks},
-          {"redeliveries", application.redeliveries},
-          {"messages", application.messages},
-          {"cluster_is_down", application.cluster_is_down},
-          {"stalls", application.stalls},
-          {"doubts", doubts_json(application.doubts)}};
+  nlohmann::json json = {{"has_own_load", application.has_own_load},
+                         {"programs", application.programs},
+                         {"facts", application.facts},
+                         {"checks", checks},
+                         {"redeliveries", application.redeliveries},
+                         {"messages", application.messages},
+                         {"cluster_is_down", application.cluster_is_down},
+                         {"stalls", application.stalls},
+                         {"doubts", doubts_json(application.doubts)},
+                         {"assertions", application.assertions}};
+  if (application.takeovers) json["takeovers"] = *application.takeovers;
+  return json;
 }
 
 ApplicationReport application_from(const nlohmann::json& json) {
@@ -160,6 +164,8 @@ ApplicationReport application_from(const nlohmann::json& json) {
     application.checks.push_back(check_from(check));
   for (const nlohmann::json& doubt : json.at("doubts"))
     application.doubts.push_back(doubt_from(doubt));
+  if (json.contains("assertions")) json.at("assertions").get_to(application.assertions);
+  if (json.contains("takeovers")) json.at("takeovers").get_to(application.takeovers.emplace());
   return application;
 }
 
@@ -193,7 +199,10 @@ Rows check_columns(const DrillFacts& facts, const std::vector<const CellResult*>
   if (shows_evidence && has(again)) add("Redelivered", again, count_text);
   if (!has(again) && !shows_evidence && has(all_redeliveries))
     add("Redelivered", all_redeliveries, count_text);
-  if (has(longest_silence)) add("Longest pause", longest_silence, duration_text);
+  if (has(broken_assertions)) add("Broken assertions", broken_assertions, count_text);
+  if (has(moves_between_hosts)) add("Takeovers", moves_between_hosts, count_text);
+  const CheckFigure pause = &ApplicationReport::longest_pause_ns;
+  if (has(pause)) add("Longest pause", pause, duration_text);
   if (!shows_evidence && has(longest_delay)) add("Consumer delay", longest_delay, duration_text);
   return rows;
 }

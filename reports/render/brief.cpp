@@ -19,6 +19,7 @@
 #include "reports/render/first_screen.hpp"
 #include "reports/render/groups.hpp"
 #include "reports/render/judgement_notes.hpp"
+#include "reports/render/program_takeovers.hpp"
 #include "reports/render/seen_notes.hpp"
 #include "reports/render/study_brief.hpp"
 #include "reports/render/upgrade_table.hpp"
@@ -260,6 +261,18 @@ void add_checks(const DrillResult& result, const std::vector<const CellResult*>&
     row.insert(row.end() - 1, columns[i].begin(), columns[i].end());
   }
   std::ranges::move(check_notes(result, cells), std::back_inserter(brief.notes));
+  std::ranges::move(takeover_notes(result, cells), std::back_inserter(brief.notes));
+}
+
+// Adds the attempts of probers that have failed, and the handovers of the health checks.
+void add_failed_takeovers(const std::vector<const CellResult*>& cells, Brief& brief) {
+  std::vector<std::string> takeovers;
+  for (const CellResult* cell : cells) {
+    for (const std::string& text : {failed_attempts_in_words(*cell), handovers_in_words(*cell)}) {
+      if (!text.empty()) takeovers.push_back(cell_prefix(*cell) + text + ".");
+    }
+  }
+  add_notes("Takeover", takeovers, brief.notes);
 }
 
 void describe_drill(const DrillResult& result, Brief& brief) {
@@ -293,7 +306,10 @@ void describe_drill(const DrillResult& result, Brief& brief) {
          outage_with_wait_in_words(*cell), verdict_in_words(*cell)});
   }
   if (facts.has_checks || !facts.has_own_load) add_checks(result, cells, brief);
-  if (!facts.has_own_load && facts.has_checks) return add_explanations(result, brief);
+  if (!facts.has_own_load && facts.has_checks) {
+    add_explanations(result, brief);
+    return add_failed_takeovers(cells, brief);
+  }
   add_groups(cells, brief);
   add_failovers(cells, brief);
   add_consumers(cells, brief);
@@ -309,13 +325,7 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   });
   add_cause_of_outage(down, brief);
   add_expected_outages(cells, brief);
-  std::vector<std::string> takeovers;
-  for (const CellResult* cell : cells) {
-    for (const std::string& text : {failed_attempts_in_words(*cell), handovers_in_words(*cell)}) {
-      if (!text.empty()) takeovers.push_back(cell_prefix(*cell) + text + ".");
-    }
-  }
-  add_notes("Takeover", takeovers, brief.notes);
+  add_failed_takeovers(cells, brief);
   if (deleted > 0) {
     brief.notes.push_back(
         {"Deleted",

@@ -64,7 +64,8 @@ void add_times(const CellResult& cell, Rows& rows) {
   }
   if (seen.empty()) return;
   rows.push_back(medians(title_of(cell), seen));
-  rows.push_back(medians("  predicted", predicted));
+  // There is no prediction for the recovery of a user's program.
+  if (sum_of(predicted.front()) > 0) rows.push_back(medians("  predicted", predicted));
 }
 
 }  // namespace

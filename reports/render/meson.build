@@ -26,6 +26,7 @@ render_sources += files(
   'markdown.cpp',
   'monitoring.cpp',
   'operations_json.cpp',
+  'program_takeovers.cpp',
   'repro.cpp',
   'screen_losses.cpp',
   'screen_steps.cpp',

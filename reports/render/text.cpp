@@ -430,7 +430,8 @@ std::string render_text(const DrillResult& result, std::size_t width) {
   if (facts.has_checks)
     out += (out.empty() ? "" : "\n") + table_of(check_rows(by_interest(result)), "llrrrr");
   for (const std::string& part :
-       {expectations(result, width), failed_runs(result, width),
+       {facts.has_sends ? "" : fencing_tables(result), expectations(result, width),
+        failed_runs(result, width),
         list("metrics that moved before the first failed send (median lead)",
              early_warnings(result), width),
         list("values that RocketMQ ignores", facts.notes.in(NoteList::ignored_values), width),

@@ -104,7 +104,9 @@ void find_damage_of_fencing(const RunResult& run, const std::vector<Expectation>
     if (count == 0 || allow(expectations, metric)) return;
     found.push_back({checker, what + ", " + counted(count, "time")});
   };
-  find(Metric::dual_writers, "dual-writers", "both nodes ran the broker and could write");
+  find(Metric::dual_writers, "dual-writers",
+       run.has_sends() ? "both nodes ran the broker and could write"
+                       : "both nodes ran the program and could write");
   find(Metric::unfenced_takeovers, "unfenced-takeover", "a node took over without the reservation");
   find(Metric::interrupted_recoveries, "interrupted-recovery",
        "a node was preempted while it was still recovering");

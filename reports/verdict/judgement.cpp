@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "reports/expect/expect.hpp"
+#include "reports/facts/assertions.hpp"
 #include "reports/record/conf_study.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/verdict/risks.hpp"
@@ -19,6 +20,17 @@ namespace {
 std::string clause_of(std::string sentence) {
   if (sentence.ends_with('.')) sentence.pop_back();
   return sentence;
+}
+
+std::optional<Doubt> doubt_of_assertions(const DrillResult& result) {
+  OpenAssertions open;
+  for (const CellResult& cell : result.cells) {
+    if (!result.facts.has_checks && result.facts.has_own_load) break;
+    for (const RunResult& run : cell.runs) {
+      if (run.application) open.add(*run.application);
+    }
+  }
+  return open.doubt();
 }
 
 // Equal doubts of several cells become one.
@@ -39,6 +51,7 @@ std::vector<Doubt> merged_doubts(const DrillResult& result) {
         same->cells.push_back(id);
     }
   }
+  if (const std::optional<Doubt> open = doubt_of_assertions(result)) all.push_back(*open);
   for (Doubt& doubt : all) {
     if (doubt.cells.size() == result.cells.size()) doubt.cells.clear();
     if (doubt.kind == DoubtKind::unmeasured && !doubt.cells.empty() && !result.study)

@@ -5,6 +5,7 @@
 #include "reports/diagnosis/blame.hpp"
 #include "reports/expect/check_metrics.hpp"
 #include "reports/expect/expect.hpp"
+#include "reports/facts/assertions.hpp"
 #include "reports/facts/checks.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/verdict/damage.hpp"
@@ -121,6 +122,10 @@ class RunJudge {
         continue;
       const std::string_view kind = kCheckKindNames.at(static_cast<std::size_t>(check.kind));
       fail(Verdict::safety, std::string(kind) + "-" + check.fact, failure_text(report));
+    }
+    for (const AssertionReport& assertion : application.assertions) {
+      if (assertion.is_broken() && !allow(expectations_, Metric::check_assertions))
+        fail(Verdict::safety, checker_name_of(assertion), failure_text(assertion));
     }
   }
 

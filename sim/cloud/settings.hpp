@@ -63,7 +63,7 @@ struct Timers {
 
 // The defaults are those of a probe in a manifest.
 struct Probe {
-  enum class Kind : std::uint8_t { tcp, send };
+  enum class Kind : std::uint8_t { tcp, send, exec };
   Kind kind = Kind::tcp;
   Duration initial_delay;
   Duration period = Duration::s(10);

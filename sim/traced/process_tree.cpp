@@ -185,8 +185,8 @@ void ProcessTree::hand_over(Process& orphan, Process* adopter) {
   if (orphan.is_zombie()) return report_end(orphan);
   if (orphan.signal_at_parents_end != 0)
     orphan.signals.send(nullptr, orphan.signal_at_parents_end, SI_USER, kInitId);
-  if (terminating_ && adopter == nullptr && !orphan.signals.had_sigterm())
-    orphan.signals.send(nullptr, SIGTERM, SI_USER, kInitId);
+  if (terminating_ && !options.signals_all && adopter == nullptr && !orphan.signals.had_sigterm())
+    orphan.signals.send(nullptr, options.stop_signal, SI_USER, kInitId);
 }
 
 void ProcessTree::report_end(Process& zombie) {
@@ -232,8 +232,8 @@ Task<void> ProcessTree::forward_sigterm() {
   const Result<void> asked = co_await owner.context().terminate.wait();
   terminating_ = true;
   for (Process& process : processes) {
-    if (!asked || process.parent == nullptr)
-      process.signals.send(nullptr, asked ? SIGTERM : SIGKILL, SI_USER, kInitId);
+    if (!asked || options.signals_all || process.parent == nullptr)
+      process.signals.send(nullptr, asked ? options.stop_signal : SIGKILL, SI_USER, kInitId);
   }
 }
 

@@ -70,7 +70,17 @@ struct Options {
 
   int least_id = 0;          // No process or thread of the program gets a lower id.
   bool interactive = false;  // Standard input is a pipe that never ends; see Program::add_input.
+
+  // SIGTERM for the simulated process becomes this signal. It goes to the processes that have no
+  // parent, or with `signals_all` to every process once.
+  int stop_signal = SIGTERM;
+  bool signals_all = false;
+  // What the program writes to this file goes to Supervisor::printed as kReportStream, so no fault
+  // of a disk can hide it. It must also be in `texts`.
+  std::string report_file = {};
 };
+
+inline constexpr int kReportStream = 3;
 
 struct Ending {
   int status = 0;  // The exit status, if `signal` is 0.
@@ -105,7 +115,7 @@ struct ChildEnding {
 // The world that runs the program.
 class Supervisor {
  public:
-  // The program has written to its standard output (1) or error (2).
+  // The program has written to its standard output (1), its error (2), or kReportStream.
   virtual Task<void> printed(int stream, std::string_view text) = 0;
   // These bytes must be equal in every run of the seed.
   virtual void record(std::span<const std::byte> bytes) = 0;

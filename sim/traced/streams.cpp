@@ -84,6 +84,22 @@ class OutputStream final : public OpenFile {
   int stream_;
 };
 
+class ReportFile final : public OpenFile {
+ public:
+  using OpenFile::OpenFile;
+
+  FileStatus status() const override {
+    return numbered_status(S_IFREG | 0644, FileDevice::terminal, kReportStream);
+  }
+  Task<SharedBytes> read(Call& /*call*/, Word /*offset*/, Word /*length*/) override {
+    co_return SharedBytes();
+  }
+  Task<Word> write(Call& call, Word& /*offset*/, SharedBytes bytes) override {
+    co_await call.process.supervisor.printed(kReportStream, as_text(bytes));
+    co_return std::ssize(bytes);
+  }
+};
+
 class DeviceFile final : public OpenFile {
  public:
   DeviceFile(Device device, int its_flags) : OpenFile(its_flags), device_(device) {}
@@ -118,6 +134,10 @@ void append_input(OpenFile& input, std::string_view text) {
 }
 
 std::shared_ptr<OpenFile> open_output(int stream) { return std::make_shared<OutputStream>(stream); }
+
+std::shared_ptr<OpenFile> open_report(int flags) { return std::make_shared<ReportFile>(flags); }
+
+bool is_report(const OpenFile& file) { return dynamic_cast<const ReportFile*>(&file) != nullptr; }
 
 std::shared_ptr<OpenFile> open_device(Device device, int flags) {
   return std::make_shared<DeviceFile>(device, flags);

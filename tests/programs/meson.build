@@ -11,7 +11,11 @@ snapshot_subject = custom_target(output: 'snapshot-subject', input: 'snapshot_su
   command: [find_program('gcc', 'clang'), '-std=gnu23', '-O0', '-Wall', '-Wextra', '-Werror', '-pthread',
     '@INPUT@', '-o', '@OUTPUT@'])
 
+disk_holder = executable('disk-holder', 'disk_holder.cpp', dependencies: [product_dep, unoptimised_dep],
+  build_by_default: false)
+
 program_tests = {
+  'assertions.py': ['written_by_script', 'go_sdk'],
   'checks.py': ['finding', 'kinds_of_checks', 'triggers', 'steps', 'other_clusters', 'doubts', 'reports'],
   'guards.py': ['wrong_patterns', 'hidden_keys', 'no_recovery', 'no_redelivery', 'early_verifier',
     'transactions', 'page_cache', 'failed_starts', 'beyond_model'],
@@ -21,6 +25,7 @@ program_tests = {
   'messages.py': ['kinds_of_sends', 'without_patterns', 'idle_consumers', 'several_producers',
     'stages', 'neighbours', 'copies', 'two_consumers', 'pipelines', 'aims'],
   'searches.py': ['search'],
+  'servers.py': ['alone', 'roles', 'fenced', 'kubernetes', 'shared_fs', 'stop_signals', 'bad_servers'],
   'services.py': ['spring_on_model', 'spring_on_jars', 'spring_with_postgres', 'go_client', 'go_consumers',
     'mqadmin'],
   'snapshots.py': ['equal_branches', 'cold_starts', 'no_leftovers', 'own_seeds', 'cold_replays',
@@ -28,7 +33,7 @@ program_tests = {
 }
 costly_program_tests = {'java_clients': 'full', 'correct_service': 'full', 'usual_mistakes': 'long',
   'branches_of_model': 'full', 'cold_starts': 'full', 'no_leftovers': 'full',
-  'cold_replays': 'full'}
+  'cold_replays': 'full', 'go_sdk': 'full'}
 foreach file, parts : program_tests
   foreach part : parts
     test('programs-' + part, python3, args: [files(file), part],

@@ -8,7 +8,7 @@
 #include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "scenarios/src/drill/nvme_words.hpp"
-#include "scenarios/src/drill/word.hpp"
+#include "scenarios/src/drill/stop_signals.hpp"
 #include "scenarios/src/ha/fenced/fence_rules.hpp"
 #include "scenarios/src/ha/fenced/fenced_section.hpp"
 
@@ -17,6 +17,7 @@ namespace {
 
 using scenarios::Json;
 using scenarios::JsonAt;
+using scenarios::kStopSignals;
 
 // The cluster field of every reservation key: "DD". A disk belongs to one pair of nodes.
 constexpr std::uint16_t kKeyCluster = 0x4444;
@@ -76,14 +77,6 @@ Endpoint read_broker_endpoint(const JsonAt& json, UsedEndpoints* used) {
   }
   return at;
 }
-
-constexpr std::array<scenarios::Word<int>, 7> kStopSignals = {{{"SIGTERM", SIGTERM},
-                                                               {"SIGINT", SIGINT},
-                                                               {"SIGQUIT", SIGQUIT},
-                                                               {"SIGHUP", SIGHUP},
-                                                               {"SIGUSR1", SIGUSR1},
-                                                               {"SIGUSR2", SIGUSR2},
-                                                               {"SIGKILL", SIGKILL}}};
 
 std::vector<std::string> read_command_words(const JsonAt& json) {
   if (!json.json().is_array() || json.json().empty()) {

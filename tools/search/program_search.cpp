@@ -5,6 +5,7 @@
 #include <set>
 
 #include "faults/nemesis/program_episodes.hpp"
+#include "reports/facts/assertions.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/loader/loader.hpp"
@@ -26,6 +27,11 @@ faults::ProgramArena arena_of_programs(const scenarios::Drill& drill) {
   faults::ProgramArena arena;
   for (const scenarios::CommandSpec& spec : drill.application.programs) {
     if (spec.restarts) arena.programs.push_back(spec.name);
+    if (spec.restarts && spec.role == scenarios::CommandRole::server && drill.movable().empty())
+      arena.peers.push_back(spec.name);
+    for (const auto& [role, pattern] : spec.role_lines) {
+      if (spec.restarts && !std::ranges::contains(arena.roles, role)) arena.roles.push_back(role);
+    }
     if (spec.role != scenarios::CommandRole::server && spec.role != scenarios::CommandRole::client)
       continue;
     for (const auto& [name, pattern] : spec.facts) arena.facts.push_back(name);
@@ -52,8 +58,9 @@ class ProgramSearch final : public TracedSearch {
     for (const auto& [name, value] : experiment_.drill.application.secrets)
       ::setenv(name.c_str(), value.c_str(), 1);
     facts = experiment_.facts;
-    subject = fmt::format("{}; {}; faults of the programs and the cluster that end by themselves",
-                          experiment_.drill.id, experiment_.world().words);
+    subject = fmt::format("{}; {}; faults of the programs{} that end by themselves",
+                          experiment_.drill.id, experiment_.world().words,
+                          experiment_.drill.has_only_programs() ? "" : " and the cluster");
     replay_flags_ += programs_flag(experiment_.drill);
     for (const reports::FactCheck& check : experiment_.drill.application.checks) {
       if (check.at_least > 0) tested_[check.text()] = 0;
@@ -81,6 +88,12 @@ class ProgramSearch final : public TracedSearch {
       if (runs > 0 || judgement.status != reports::Status::pass) continue;
       judgement.status = reports::Status::inconclusive;
       judgement.reason += fmt::format(" No run has tested '{}'; raise --runs.", check);
+    }
+    if (const std::optional<reports::Doubt> doubt = assertions_.doubt();
+        doubt && judgement.status == reports::Status::pass) {
+      if (doubt->decisive) judgement.status = reports::Status::inconclusive;
+      judgement.doubts.push_back(*doubt);
+      judgement.reason += " But " + printable(doubt->sentences());
     }
     if (judgement.status == reports::Status::pass && !crashes_.empty()) {
       judgement.risks.push_back({reports::RiskKind::program_crash, "a program crashed"});
@@ -113,7 +126,9 @@ class ProgramSearch final : public TracedSearch {
         const scenarios::ScenarioText whole(
             scenarios::parse_drill("a generated plan", trial.drill().at("")).canonical);
         trial.scenario.set_json("/phases/heal", whole.at("/phases/heal"));
-        return {std::move(trial), drill.id, cell.id, {}, {}};
+        reports::CellId shown = cell.id;
+        shown.erase(scenarios::kFaultAxis);  // The generated faults have replaced those.
+        return {std::move(trial), drill.id, std::move(shown), {}, {}};
       } catch (const InputError&) {
         if (draws == kProgramDrawsMax) throw;
       }
@@ -138,11 +153,19 @@ class ProgramSearch final : public TracedSearch {
     for (auto& [check, runs] : tested_)
       runs += std::ranges::count(outcome.features, scenarios::kTestedCheck + check) > 0 ? 1 : 0;
     if (std::ranges::count(outcome.features, scenarios::kProgramCrashed) > 0) crashes_.insert(seed);
+    for (const std::string& feature : outcome.features) {
+      for (const std::string_view mark : {scenarios::kOpenAssertion, scenarios::kMetAssertion}) {
+        if (!feature.starts_with(mark)) continue;
+        assertions_.add(feature.substr(mark.size()), mark == scenarios::kOpenAssertion,
+                        experiment_.drill.demands == reports::Demands::all);
+      }
+    }
   }
 
   scenarios::Experiment experiment_;
   std::map<std::string, std::int64_t> tested_;  // The runs that have tested each check.
-  std::set<std::uint64_t> crashes_;             // The seeds in which a program has crashed.
+  reports::OpenAssertions assertions_;
+  std::set<std::uint64_t> crashes_;  // The seeds in which a program has crashed.
 };
 
 }  // namespace

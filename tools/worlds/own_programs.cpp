@@ -21,6 +21,8 @@ std::string program_line(const scenarios::CommandSpec& spec) {
   for (const auto& [name, value] : spec.environment)
     text += fmt::format(" {}={}", reports::shell_word(name), reports::shell_word(value));
   for (const std::string& word : spec.run) text += " " + reports::shell_word(word);
+  if (!spec.ready_command.empty()) text += "; to see whether it is ready:";
+  for (const std::string& word : spec.ready_command) text += " " + reports::shell_word(word);
   return printable(text);
 }
 

@@ -1,7 +1,7 @@
 // scenarios/src/cluster is a drill's cluster in any world and any HA mode.
 //
 //   nodes, programs  the node table, and the program of each kind of node
-//   command_nodes    the user's own programs
+//   command_nodes    the user's own programs; readiness asks whether one of them is ready
 //   wire_watch, aims their connections, and the faults that wait for a point in them
 //   proxies          RocketMQ's proxies
 //   supervisor       when nodes start and stop

@@ -4,8 +4,10 @@
 
 #include "engine/wire/endpoint_text.hpp"
 #include "faults/plan/catalogue.hpp"
+#include "reports/facts/assertions.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/cluster/cluster.hpp"
+#include "scenarios/src/cluster/readiness.hpp"
 #include "scenarios/src/drill/placeholders.hpp"
 
 namespace drydock::scenarios {
@@ -15,6 +17,9 @@ constexpr std::size_t kLastLines = 4;
 constexpr std::size_t kShownLineBytes = 240;
 // The pause before a restart doubles with each crash, up to this time.
 constexpr Duration kRestartPauseMax = Duration::s(16);
+// After each start of a server, its ready_command is repeated with these times until it succeeds.
+constexpr Duration kReadinessPause = Duration::ms(200);
+constexpr Duration kReadinessLimit = Duration::s(10);
 
 // The frames of a stack trace would push its message out of the last lines.
 bool is_stack_frame(std::string_view line) {
@@ -23,11 +28,14 @@ bool is_stack_frame(std::string_view line) {
 
 }  // namespace
 
-CommandNode::CommandNode(CommandNodes& all, const CommandSpec& its_spec, Node& its_node)
-    : spec(its_spec), node(its_node), summary{spec.name}, all_(all) {
+CommandNode::CommandNode(CommandNodes& all, const CommandSpec& its_spec, Node& its_node,
+                         reports::ProgramSummary& its_summary)
+    : spec(its_spec), node(its_node), summary(its_summary), all_(all) {
   node.program = [this] { return next_incarnation(); };
-  node.supervised = spec.restarts;
-  node.held = true;
+  node.supervised = spec.restarts && !spec.moves;
+  node.held = !spec.moves;
+  for (const auto& [name, pattern] : spec.role_lines)
+    role_patterns_.emplace_back(name, LinePattern(pattern));
   if (!spec.ready_line.empty()) ready_pattern_.emplace(spec.ready_line);
   for (const auto& [name, pattern] : spec.facts) {
     patterns_.emplace_back(name, LinePattern(pattern));
@@ -44,24 +52,108 @@ bool CommandNode::launch() {
 
 ProgramSpec CommandNode::next_incarnation() {
   ended_early_ = false;
-  Cluster& cluster = all_.cluster_;
-  launched_ns = cluster.world.timeline().now_ns();
-  has_sign_ = spec.ready_port == 0 && !ready_pattern_;
+  launched_ns = all_.cluster_.world.timeline().now_ns();
+  has_sign_ = spec.ready_port == 0 && !ready_pattern_ && spec.ready_command.empty();
+  observer_ = nullptr;
+  role_.clear();
+  readiness_failure_.clear();
   status_.reset();
   hint_.clear();
   last_lines_.clear();
+  ++summary.starts;
+  return {.command = std::make_shared<const CommandProgram>(described())};
+}
+
+CommandProgram CommandNode::described() {
+  Cluster& cluster = all_.cluster_;
   CommandProgram command{spec, {}, "127.0.0.1 localhost\n", *this};
-  command.values[kIncarnationPlaceholder] = std::to_string(++summary.starts);
+  command.values[kIncarnationPlaceholder] = std::to_string(summary.starts);
   std::string& servers = command.values[kNameServersPlaceholder];
   for (const Endpoint server : cluster.name_servers)
     servers += fmt::format("{}{}:{}", servers.empty() ? "" : ";", address_text(server.address),
                            server.port);
   for (const auto& [name, host] : hosts_by_name(cluster.drill)) {
-    const std::string address = address_text(cluster.world.host(host).address());
+    const CommandSpec* const program = cluster.drill.application.program(name);
+    const std::string address = address_text(
+        program != nullptr && program->moves
+            ? kFirstStableAddress + static_cast<std::uint32_t>(all_.named(name).node.index)
+            : cluster.world.host(host).address());
     command.values[name + std::string(kAddressSuffix)] = address;
     command.hosts += fmt::format("{} {}\n", address, name);
   }
-  return {.command = std::make_shared<const CommandProgram>(std::move(command))};
+  return command;
+}
+
+bool CommandNode::is_current() const {
+  return !spec.moves || &all_.cluster_.nodes.movable(node.index) == &node;
+}
+
+bool CommandNode::is_lost() const {
+  return spec.moves ? all_.cluster_.deployment->store_destroyed(node) : node.host.destroyed();
+}
+
+// The HA modes follow a program by the events that a broker has.
+void CommandNode::began(Observer& observer) {
+  observer_ = &observer;
+  if (spec.moves) observer.event(EventName::broker_loading, 0, 0);
+  if (spec.ready_command.empty()) return;
+  const Program waiting = [this, &process = *node.process](Context& context) {
+    return await_readiness(context, process);
+  };
+  all_.cluster_.supervisor.run_tool(node.host, "readiness", {waiting});
+}
+
+void CommandNode::show_sign() {
+  if (std::exchange(has_sign_, true) || !spec.moves) return;
+  observer_->event(EventName::serving_started,
+                   static_cast<std::int64_t>(node.process->id().value()), 0);
+}
+
+void CommandNode::listens(std::uint16_t port) {
+  if (port == spec.ready_port) show_sign();
+}
+
+Task<Result<void>> CommandNode::ask(Context& context, Deadline deadline) {
+  const ProcessHandle* const asked = observer_ == nullptr ? nullptr : node.process;
+  CommandProgram server = described();
+  const ReadinessAnswer answer = co_await ask_readiness(context, all_.cluster_.supervisor,
+                                                        node.host, std::move(server), deadline);
+  if (asked == nullptr || asked != node.process || !asked->alive()) co_return answer.result;
+  readiness_failure_ = answer.failure;
+  if (answer.result) show_sign();
+  co_return answer.result;
+}
+
+Task<void> CommandNode::await_readiness(Context& context, const ProcessHandle& process) {
+  for (;;) {
+    Result<void> slept = co_await sleep_for(context.clock, kReadinessPause);
+    if (!slept || !process.alive() || has_sign_) co_return;
+    [[maybe_unused]] Result<void> ready =
+        co_await ask(context, context.clock.now() + kReadinessLimit);
+  }
+}
+
+void CommandNode::take_role(const std::string& line) {
+  const std::string* found = nullptr;
+  for (const auto& [name, pattern] : role_patterns_) {
+    if (!pattern.find(line)) continue;
+    if (found != nullptr && all_.failure.empty()) {
+      all_.failure = fmt::format(
+          "a line of {} shows both roles {} and {}; make their patterns more specific. {}",
+          spec.name, *found, name, last_lines());
+    }
+    found = &name;
+  }
+  if (found != nullptr && std::exchange(role_, *found) != *found)
+    role_number_ = ++all_.roles_shown_;
+}
+
+void CommandNode::reported(const std::string& line) {
+  const std::int64_t now_ns = all_.cluster_.world.timeline().now_ns();
+  if (reports::take_assertion(line, spec.name, now_ns, all_.assertions) || !all_.failure.empty())
+    return;
+  all_.failure = fmt::format("{} wrote a line to its file of assertions that cannot be read: {}",
+                             spec.name, line.substr(0, kShownLineBytes));
 }
 
 bool CommandNode::is_ready() const {
@@ -84,6 +176,11 @@ std::string CommandNode::obstacle() const {
     return ending_text();
   if (!status_ && !node.alive()) return "it was killed. " + last_lines();
   if (has_sign_) return "it has not exited. " + last_lines();
+  if (!spec.ready_command.empty()) {
+    return fmt::format("its command in 'ready' {}. {}",
+                       readiness_failure_.empty() ? "has not ended yet" : readiness_failure_,
+                       last_lines());
+  }
   if (spec.ready_port != 0)
     return fmt::format("it did not listen on port {}. {}", spec.ready_port, last_lines());
   return fmt::format("no line matched '{}'. {}", spec.ready_line, last_lines());
@@ -97,7 +194,8 @@ void CommandNode::printed(int stream, const std::string& line, const Secrets& se
   if (!is_stack_frame(line)) last_lines_.push_back(std::move(shown));
   if (last_lines_.size() > kLastLines) last_lines_.pop_front();
   try {
-    if (!has_sign_ && ready_pattern_ && ready_pattern_->find(line)) has_sign_ = true;
+    if (!has_sign_ && ready_pattern_ && ready_pattern_->find(line)) show_sign();
+    take_role(line);
     // A verifier's pattern often takes any line, so its warnings must not count.
     if (spec.role == CommandRole::verifier && stream != 1) return;
     for (const auto& [name, pattern] : patterns_) {
@@ -136,6 +234,7 @@ void CommandNode::child_failed(const std::string& what) {
 void CommandNode::ended() {
   Cluster& cluster = all_.cluster_;
   ended_early_ = !node.process->terminating();
+  if (spec.moves && is_current()) cluster.events.exited(node.index);
   // Only a kill on a working host and network surely closes the connections.
   const bool may_be_unnoticed =
       !cluster.faults.statuses().empty() &&
@@ -173,15 +272,39 @@ void CommandNode::ended() {
 }
 
 CommandNodes::CommandNodes(Cluster& cluster) : cluster_(cluster) {
+  // Both lists of programs are sorted by name.
+  std::size_t moving = 0;
   for (const CommandSpec& spec : cluster.drill.application.programs) {
-    nodes_.emplace_back(
-        *this, spec,
-        cluster.nodes.add(NodeKind::command, spec.name, "program", cluster.world.host(spec.host)));
+    Node& node =
+        cluster.nodes.add(NodeKind::command, spec.name, "program", cluster.world.host(spec.host));
+    node.moves = spec.moves;
+    if (spec.moves) node.index = moving++;
+    nodes_.emplace_back(*this, spec, node, summaries_[spec.name] = {spec.name});
   }
 }
 
+void CommandNodes::add_spare(Node& spare) {
+  const CommandNode& first = named(spare.name);
+  nodes_.emplace_back(*this, first.spec, spare, first.summary);
+}
+
+CommandNode& CommandNodes::of(const Node& node) {
+  return *std::ranges::find(nodes_, &node, [](const CommandNode& each) { return &each.node; });
+}
+
+const Node* CommandNodes::with_role(const std::string& role) const {
+  const CommandNode* latest = nullptr;
+  for (const CommandNode& each : all()) {
+    if (each.role_ != role || !each.node.alive() || each.node.process->ending()) continue;
+    if (latest == nullptr || each.role_number_ > latest->role_number_) latest = &each;
+  }
+  return latest == nullptr ? nullptr : &latest->node;
+}
+
 const CommandNode& CommandNodes::named(const std::string& name) const {
-  return *std::ranges::find(nodes_, name, [](const CommandNode& each) { return each.spec.name; });
+  return *std::ranges::find_if(nodes_, [&name](const CommandNode& each) {
+    return each.spec.name == name && each.is_current();
+  });
 }
 
 void CommandNodes::process_ended(const ProcessHandle& process) {

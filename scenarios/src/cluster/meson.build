@@ -10,6 +10,7 @@ run_sources += files(
   'preparation.cpp',
   'programs.cpp',
   'proxies.cpp',
+  'readiness.cpp',
   'recovery_watch.cpp',
   'selectors.cpp',
   'supervisor.cpp',

@@ -13,12 +13,14 @@ Node& NodeTable::add(NodeKind kind, const std::string& name, const std::string& 
 }
 
 Node& NodeTable::add_spare(const Node& broker, HostHandle& host) {
-  Node& spare = nodes_.emplace_back(NodeKind::broker, broker.name, broker.role, host);
+  Node& spare = nodes_.emplace_back(broker.kind, broker.name, broker.role, host);
   spare.index = broker.index;
   spare.group = broker.group;
   spare.configuration = broker.configuration;
   spare.volume = broker.volume;
   spare.supervised = broker.supervised;
+  spare.moves = broker.moves;
+  if (spare.moves) return spare;
   spare.draw_times = [&spare, &broker] {
     spare.start_time = broker.start_time;
     spare.exit_time = broker.exit_time;
@@ -37,6 +39,12 @@ void NodeTable::draw_times_again() {
 
 std::span<Node* const> NodeTable::of(NodeKind kind) const {
   return std::ranges::equal_range(all(), kind, {}, &Node::kind);
+}
+
+Node& NodeTable::movable(std::size_t index) const {
+  if (brokers_ > 0) return broker(index);
+  return **std::ranges::find_if(
+      listed_, [index](const Node* node) { return node->moves && node->index == index; });
 }
 
 Node* NodeTable::named(const std::string& name) const {

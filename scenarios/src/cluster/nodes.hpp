@@ -1,6 +1,7 @@
 // The node table: every program of a drill's topology and load, with its current incarnation.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <functional>
 #include <optional>
@@ -26,6 +27,9 @@ enum class NodeKind : std::uint8_t {
   command,    // One of the user's own programs.
   proxy,
 };
+
+// The address that follows the first of Drill::movable from host to host: 10.96.0.1.
+inline constexpr std::uint32_t kFirstStableAddress = 0x0a600001;
 
 // A node is also the wake-up that makes its supervisor start it.
 struct Node final : Wakeup {
@@ -81,8 +85,10 @@ struct Node final : Wakeup {
   ProcessHandle* process = nullptr;    // The current incarnation, or the last one.
   std::vector<ProcessId> process_ids;  // One for each incarnation.
 
-  // The remaining members apply to brokers only.
-  std::size_t index = 0;  // The position in Drill::brokers.
+  bool moves = false;  // It is one of Drill::moving_programs.
+
+  // The remaining members apply to brokers. `index` and `volume` also apply to a moving program.
+  std::size_t index = 0;  // The position in Drill::movable.
   std::int32_t group = 0;
   std::optional<BrokerConfiguration> configuration;  // Used by the next incarnation.
   std::map<std::string, std::string> reconfigured;   // What operators have changed in it.
@@ -104,16 +110,19 @@ class NodeTable {
  public:
   // Adds a node after the others of its kind. The reference stays valid.
   Node& add(NodeKind kind, const std::string& name, const std::string& role, HostHandle& host);
-  // Makes a node for a broker on another host. It is not listed until `activate` is called.
+  // Makes a node for a broker or a moving program on another host. It is not listed until
+  // `activate` is called.
   Node& add_spare(const Node& broker, HostHandle& host);
   void draw_times_again();
-  // Lists this node as the broker of its index, in place of the current one.
-  void activate(Node& broker) { listed_.at(broker.index) = &broker; }
+  // Lists this node in place of the current one with its index.
+  void activate(Node& node) { *std::ranges::find(listed_, &movable(node.index)) = &node; }
 
   std::span<Node* const> all() const { return listed_; }
   std::span<Node* const> of(NodeKind kind) const;
   std::span<Node* const> brokers() const { return all().first(brokers_); }
   Node& broker(std::size_t index) const { return *listed_.at(index); }
+  // Returns the listed node of one of Drill::movable.
+  Node& movable(std::size_t index) const;
   // Return the first matching node, or null.
   Node* named(const std::string& name) const;
   Node* selected(const faults::Selector& selector) const;

@@ -197,6 +197,28 @@ ProgramSpec broker_program(Cluster& cluster, Node& broker) {
       .proxy = proxies && proxies->local ? std::optional(proxy_program(cluster)) : std::nullopt};
 }
 
+ProgramSpec movable_program(Cluster& cluster, Node& node) {
+  if (!node.moves) return broker_program(cluster, node);
+  CommandNode& command = cluster.commands.of(node);
+  if (command.is_current())
+    cluster.world.route(kFirstStableAddress + static_cast<std::uint32_t>(node.index), &node.host);
+  ProgramSpec spec = command.next_incarnation();
+  spec.tap = [&cluster, &node](Observer& next) -> Observer& {
+    return cluster.events.tap(next, node.index, true, node.host.name());
+  };
+  return spec;
+}
+
+Node& add_spare(Cluster& cluster, const Node& first, HostHandle& host) {
+  Node& spare = cluster.nodes.add_spare(first, host);
+  if (spare.moves) {
+    cluster.commands.add_spare(spare);
+  } else {
+    host.describe_to(spare.conf().store);
+  }
+  return spare;
+}
+
 ProgramSpec producer_program(Cluster& cluster, const ProducerSpec& spec,
                              std::int64_t rate_per_second) {
   ProducerSpec paced = spec;
@@ -247,8 +269,8 @@ void add_load(Cluster& cluster) {
   hold_late_producers(cluster);
   for (const WriterSpec& spec : drill.writers) add_writer(cluster, spec);
   for (const ReaderSpec& spec : drill.readers) add_reader(cluster, spec);
-  // In a drill with brokers, the HA mode mounts the shared disks.
-  if (drill.brokers.empty()) {
+  // Otherwise the HA mode mounts the shared disks.
+  if (drill.movable().empty()) {
     for (const SharedDiskSpec& spec : drill.shared_disks) add_owner(cluster, spec);
   }
   cluster.takeovers.resize(drill.standbys.size());

@@ -7,7 +7,14 @@
 namespace drydock::scenarios {
 namespace {
 
+bool is_role_of_programs(const Drill& drill, const faults::Selector& selector) {
+  return selector.by == faults::Selector::By::role &&
+         !drill.application.with_role_line(selector.value).empty();
+}
+
 const Node* selected(const Cluster& cluster, const faults::Selector& selector) {
+  if (is_role_of_programs(cluster.drill, selector))
+    return cluster.commands.with_role(selector.value);
   const Node* const chosen = cluster.deployment->selected(selector);
   return chosen != nullptr ? chosen : cluster.nodes.selected(selector);
 }
@@ -29,6 +36,10 @@ std::string Selectors::host_meant(const faults::Selector& selector) {
       std::ranges::count(cluster_.drill.hosts, selector.value, &HostSpec::name) > 0;
   if (is_host && !is_server) return selector.value;
   return node == nullptr ? "" : node->host.name();
+}
+
+bool Selectors::may_be_vacant(const faults::Selector& selector) {
+  return is_role_of_programs(cluster_.drill, selector);
 }
 
 std::vector<std::string> Selectors::hosts_labelled(const std::string& label) {

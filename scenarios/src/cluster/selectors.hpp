@@ -13,6 +13,7 @@ class Selectors final : public faults::Targets {
 
   std::string process_meant(const faults::Selector& selector) override;
   std::string host_meant(const faults::Selector& selector) override;
+  bool may_be_vacant(const faults::Selector& selector) override;
   std::vector<std::string> hosts_labelled(const std::string& label) override;
   std::vector<std::string> neighbours(const std::string& host) override;
   std::vector<std::string> processes_on(const std::string& host) override;

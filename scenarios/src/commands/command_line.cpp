@@ -16,6 +16,10 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kSystemPath = "/usr/local/bin:/usr/bin:/bin";
+// Antithesis's SDKs write to the file that one variable names, and scripts to sdk.jsonl in the
+// directory that another one names.
+constexpr const char* kAssertionDirectory = "/dev/drydock";
+constexpr const char* kAssertionFile = "/dev/drydock/sdk.jsonl";
 constexpr int kIdsOfHost = 10'000;
 constexpr std::uintmax_t kTemplateBytesMax = 1 << 20;
 // A JVM that a script starts gets these through JAVA_TOOL_OPTIONS. They fit every JDK and
@@ -48,14 +52,16 @@ bool is_at_or_in(const std::string& path, const std::string& directory) {
 
 class CommandFinder {
  public:
-  CommandFinder(const Drill& drill, const CommandSpec& spec, const CommandMeans& means)
-      : drill_(drill), spec_(spec), means_(means) {}
+  // `key` is the place of `words` in the program, such as "/run".
+  CommandFinder(const Drill& drill, const CommandSpec& spec, const CommandMeans& means,
+                const std::vector<std::string>& words, std::string key)
+      : drill_(drill), spec_(spec), means_(means), words_(words), key_(std::move(key)) {}
 
   CommandLine find(const std::map<std::string, std::string>& secrets) {
-    line_.arguments.assign(spec_.run.begin() + 1, spec_.run.end());
-    if (spec_.run.front() == "java") {
+    line_.arguments.assign(words_.begin() + 1, words_.end());
+    if (words_.front() == "java") {
       find_java();
-    } else if (spec_.run.front() == "mqadmin") {
+    } else if (words_.front() == "mqadmin") {
       find_mqadmin();
     } else {
       find_executable();
@@ -63,8 +69,8 @@ class CommandFinder {
     line_.options.directory = kCommandDirectory;
     for (std::size_t i = 0; i < spec_.files.size(); ++i)
       keep_template(show(spec_.files[i], fmt::format("/files/{}", i)));
-    for (std::size_t i = 0; i < spec_.run.size(); ++i)
-      find_variables(spec_.run[i], fmt::format("/run/{}", i), secrets);
+    for (std::size_t i = 0; i < words_.size(); ++i)
+      find_variables(words_[i], fmt::format("{}/{}", key_, i), secrets);
     for (const auto& [name, value] : spec_.environment)
       find_variables(value, "/environment/" + name, secrets);
     find_unlisted_file();
@@ -120,14 +126,14 @@ class CommandFinder {
 
   // An interpreter outside the system's directories needs the rest of its installation.
   void find_executable() {
-    const std::string& name = spec_.run.front();
+    const std::string& name = words_.front();
     sim::traced::Options& options = line_.options;
     options.compute_limit = Duration::s(120);
     options.environment.push_back(std::string("JAVA_TOOL_OPTIONS=") + kScriptJvmOptions);
     if (name.contains('/')) {
-      options.executable = show(name, "/run/0");
+      options.executable = show(name, key_ + "/0");
       if (!is_executable_file(real_path(name)))
-        refuse("/run/0",
+        refuse(key_ + "/0",
                name + " is not an executable file; use chmod +x, or name its interpreter first");
     }
     const auto own = spec_.environment.find("PATH");
@@ -145,9 +151,10 @@ class CommandFinder {
       }
     }
     if (options.executable.empty())
-      refuse("/run/0", fmt::format("'{0}' is not in PATH; install it, or write ./{0} for a file of "
-                                   "your own. Each argument is an item of the list",
-                                   name));
+      refuse(key_ + "/0",
+             fmt::format("'{0}' is not in PATH; install it, or write ./{0} for a file of "
+                         "your own. Each argument is an item of the list",
+                         name));
     options.arguments = {options.executable};
   }
 
@@ -155,7 +162,7 @@ class CommandFinder {
     line_.options = application_jvm(line_.jdk.emplace(means_.jdk()));
     std::vector<std::string>& words = line_.arguments;
     for (std::size_t i = 0; i + 1 < words.size() && words[i].starts_with('-'); ++i) {
-      const std::string place = fmt::format("/run/{}", i + 2);
+      const std::string place = fmt::format("{}/{}", key_, i + 2);
       if (words[i] == "-jar") {
         line_.jar = words[i + 1] = show(words[i + 1], place);
         if (!line_.files.contains(line_.jar)) refuse(place, "must be a file");
@@ -175,7 +182,7 @@ class CommandFinder {
 
   void find_mqadmin() {
     if (drill_.name_servers.empty())
-      refuse("/run/0", "mqadmin needs a name server; add /topology/name_servers");
+      refuse(key_ + "/0", "mqadmin needs a name server; add /topology/name_servers");
     const RocketMqInstall install = means_.rocketmq(drill_);
     sim::traced::Options& jvm = line_.options = application_jvm(line_.jdk.emplace(install.jdk));
     add_rocketmq_jars(install, jvm);
@@ -222,6 +229,8 @@ class CommandFinder {
   const Drill& drill_;
   const CommandSpec& spec_;
   const CommandMeans& means_;
+  const std::vector<std::string>& words_;
+  std::string key_;
   CommandLine line_;
 };
 
@@ -230,7 +239,16 @@ class CommandFinder {
 CommandLine find_command(const Drill& drill, const CommandSpec& spec,
                          const std::map<std::string, std::string>& secrets,
                          const CommandMeans& means) {
-  return CommandFinder(drill, spec, means).find(secrets);
+  CommandLine line = CommandFinder(drill, spec, means, spec.run, "/run").find(secrets);
+  if (spec.stop_signal != 0) line.options.stop_signal = spec.stop_signal;
+  line.options.signals_all = spec.signals_all;
+  return line;
+}
+
+CommandLine find_readiness(const Drill& drill, const CommandSpec& spec,
+                           const std::map<std::string, std::string>& secrets,
+                           const CommandMeans& means) {
+  return CommandFinder(drill, spec, means, spec.ready_command, "/ready/run").find(secrets);
 }
 
 sim::traced::Options application_jvm(const Jdk& jdk) {
@@ -256,11 +274,17 @@ sim::traced::Options options_of(const CommandLine& line, const CommandProgram& c
       options.texts[name] = std::move(filled);
   }
   options.texts["/etc/hosts"] = command.hosts;
+  options.texts[options.report_file = kAssertionFile] = "";
   // RocketMQ's Go client names itself IP@PID, but it cannot find its address without netlink.
   const std::string& address = command.values.at(command.spec.name + std::string(kAddressSuffix));
   options.least_id = kIdsOfHost * std::stoi(address.substr(address.rfind('.') + 1));
   std::map<std::string, std::string> environment = {
-      {"PATH", kSystemPath}, {"HOME", "/"}, {"TZ", "UTC0"}, {"PYTHONUNBUFFERED", "1"}};
+      {"PATH", kSystemPath},
+      {"HOME", "/"},
+      {"TZ", "UTC0"},
+      {"PYTHONUNBUFFERED", "1"},
+      {"ANTITHESIS_OUTPUT_DIR", kAssertionDirectory},
+      {"ANTITHESIS_SDK_LOCAL_OUTPUT", kAssertionFile}};
   if (const std::string& servers = command.values.at(kNameServersPlaceholder); !servers.empty())
     environment["NAMESRV_ADDR"] = servers;
   for (const std::string& entry : std::exchange(options.environment, {}))

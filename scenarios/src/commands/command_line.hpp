@@ -35,6 +35,10 @@ struct CommandLine {
 CommandLine find_command(const Drill& drill, const CommandSpec& spec,
                          const std::map<std::string, std::string>& secrets,
                          const CommandMeans& means);
+// Does the same for the program's ready_command.
+CommandLine find_readiness(const Drill& drill, const CommandSpec& spec,
+                           const std::map<std::string, std::string>& secrets,
+                           const CommandMeans& means);
 
 // Returns a JVM for an application, without a class path or a main class.
 sim::traced::Options application_jvm(const Jdk& jdk);

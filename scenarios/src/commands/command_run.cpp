@@ -23,8 +23,8 @@ class TracedCommand final : DrillNode {
     if (!start(process_, options_of(line, command_))) co_return;
     run_.running.push_back(program_.get());
     const sim::traced::Ending ending = co_await program_->run();
-    if (command_.spec.role == CommandRole::server && status_of(ending) == 0 &&
-        program_->has_processes())
+    if (command_.spec.role == CommandRole::server && !command_.is_readiness &&
+        status_of(ending) == 0 && program_->has_processes())
       co_await program_->run_rest();
     // After a signal, the last line may have only a part of its key.
     if (ending.signal == 0) end_lines();
@@ -59,11 +59,16 @@ class TracedCommand final : DrillNode {
 
   void take_line(int stream, const std::string& line) override {
     const std::string text = line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0));
-    write_log(run_.secrets.hidden(text));
+    const std::string shown = run_.secrets.hidden(text);
+    if (!command_.is_readiness) write_log(shown);
+    if (stream == sim::traced::kReportStream) return command_.watcher.reported(shown);
     command_.watcher.printed(stream, text, run_.secrets);
   }
 
-  void note(const std::string& text) override { DrillNode::note(run_.secrets.hidden(text)); }
+  // A readiness command runs every second, and would fill the log.
+  void note(const std::string& text) override {
+    if (!command_.is_readiness) DrillNode::note(run_.secrets.hidden(text));
+  }
   void give_up(const std::string& reason) override {
     DrillNode::give_up(run_.secrets.hidden(reason));
   }

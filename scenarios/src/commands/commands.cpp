@@ -9,7 +9,11 @@
 namespace drydock::scenarios {
 namespace {
 
-using CommandLines = std::map<std::string, CommandLine>;  // By program.
+using CommandLines = std::map<std::string, CommandLine>;  // By `key_of_line`.
+
+std::string key_of_line(const CommandSpec& spec, bool is_readiness) {
+  return spec.name + (is_readiness ? "/ready" : "");
+}
 
 class Commands final : public DrillNodes {
  public:
@@ -31,9 +35,11 @@ class Commands final : public DrillNodes {
     }
   }
 
-  Task<void> run(sim::SimProcess& process, const ProgramSpec& spec,
-                 Observer& /*observer*/) override {
-    return run_command_node(shared_, process, *spec.command, lines_.at(spec.node));
+  Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) override {
+    const CommandProgram& command = *spec.command;
+    command.watcher.began(observer);
+    return run_command_node(shared_, process, command,
+                            lines_.at(key_of_line(command.spec, command.is_readiness)));
   }
 
   void amend(reports::RunResult& run) override {
@@ -69,8 +75,12 @@ void use_commands(Experiment& experiment, const CommandMeans& means, std::string
     const Drill& drill = drill_of(experiment, cell);
     cell.real_inputs.push_back(logs);
     for (const CommandSpec& spec : drill.application.programs) {
-      const CommandLine& line = lines[cell.id][spec.name] =
-          find_command(drill, spec, experiment.drill.application.secrets, means);
+      const auto& written = experiment.drill.application.secrets;
+      lines[cell.id][key_of_line(spec, false)] = find_command(drill, spec, written, means);
+      if (!spec.ready_command.empty())
+        lines[cell.id][key_of_line(spec, true)] = find_readiness(drill, spec, written, means);
+    }
+    for (const auto& [key, line] : lines[cell.id]) {
       for (const auto& [name, value] : line.variables) secrets.add(value);
       cell.real_inputs.push_back(line.options.executable);
       for (const auto& [shown, real] : line.options.renamed) cell.real_inputs.push_back(real);

@@ -31,6 +31,11 @@ struct CommandSpec {
   std::map<std::string, std::string> facts = {};  // The pattern of each.
   bool restarts = false;
   bool after_power_loss = false;
+  std::vector<std::string> ready_command = {};
+  std::map<std::string, std::string> role_lines = {};  // The pattern of each role.
+  int stop_signal = 0;                                 // With 0, it is SIGTERM.
+  bool signals_all = false;                            // That signal goes to every process.
+  bool moves = false;                                  // It is in Drill::moving_programs.
 
   bool precedes_load() const { return role == CommandRole::server || role == CommandRole::setup; }
 };
@@ -52,6 +57,14 @@ struct ApplicationSpec {
   const CommandSpec* program(const std::string& name) const {
     const auto found = std::ranges::find(programs, name, &CommandSpec::name);
     return found == programs.end() ? nullptr : &*found;
+  }
+  // Returns the programs that can show this role with a line.
+  std::vector<const CommandSpec*> with_role_line(const std::string& role) const {
+    std::vector<const CommandSpec*> found;
+    for (const CommandSpec& each : programs) {
+      if (each.role_lines.contains(role)) found.push_back(&each);
+    }
+    return found;
   }
   std::vector<const CommandSpec*> sources_of(const std::string& fact) const {
     std::vector<const CommandSpec*> sources;

@@ -43,12 +43,6 @@ void apply(BrokerConfiguration& configuration, const Settings& settings, const s
   report_notes(notes, source, facts);
 }
 
-SeededBugs bugs_in(const Drill& drill) {
-  SeededBugs bugs;
-  for (const std::string& bug : drill.behaviour.bugs) bugs.plant(*seeded_bug_named(bug));
-  return bugs;
-}
-
 // Builds the cells of one experiment.
 class Expansion {
  public:
@@ -431,7 +425,7 @@ class Expansion {
 };
 
 std::string behaviour_of(const Drill& drill) {
-  std::string text = drill.behaviour.preset;
+  std::string text = drill.has_only_programs() ? "of your programs" : drill.behaviour.preset;
   for (const auto& [name, value] : drill.behaviour.set) text += ", " + name + "=" + value;
   for (const auto& [site, percent] : drill.behaviour.buggify) {
     text += ", " + std::string(drydock::name_of(site)) + " " + std::to_string(percent) + "%";
@@ -513,6 +507,12 @@ bool applies_in(const Drill& drill, const reports::Expectation& expectation, con
           expectation.cells.contains(kFaultAxis));
 }
 
+SeededBugs bugs_in(const Drill& drill) {
+  SeededBugs bugs;
+  for (const std::string& bug : drill.behaviour.bugs) bugs.plant(*seeded_bug_named(bug));
+  return bugs;
+}
+
 Behaviour behaviour_in(const Drill& drill) {
   Behaviour behaviour = *Behaviour::preset(drill.behaviour.preset);
   if (drill.timing.legacy) behaviour.use_legacy_timing();
@@ -580,7 +580,7 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
     }
   }
   facts.scenario_digest = digest(experiment.effective);
-  facts.configuration_file = names_of(users);
+  if (!drill.has_only_programs()) facts.configuration_file = names_of(users);
   facts.behaviour = behaviour_of(drill);
   facts.hardened = is_hardened(drill);
   if (!drill.brokers.empty()) facts.rocketmq = target.version.value_or(versions_of(drill));

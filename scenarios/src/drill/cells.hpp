@@ -99,6 +99,7 @@ bool applies_in(const Drill& drill, const reports::Expectation& expectation, con
 
 // The preset with what is set on top of it.
 Behaviour behaviour_in(const Drill& drill);
+SeededBugs bugs_in(const Drill& drill);
 
 // Returns the configuration of the broker that is the group's master at the start.
 const BrokerConfiguration& master_of(const Drill& drill, const Cell& cell, std::int32_t group = 0);

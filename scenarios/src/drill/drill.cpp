@@ -53,6 +53,8 @@ std::string host_named(const Drill& drill, const std::string& name) {
 
 std::string host_at_start(const Drill& drill, const faults::Selector& selector) {
   if (selector.by == faults::Selector::By::name) return host_named(drill, selector.value);
+  if (const auto programs = drill.application.with_role_line(selector.value); !programs.empty())
+    return programs.front()->host;
   if (selector.value == "nameserver") return drill.name_servers.front().host;
   if (selector.value == "proxy") return drill.separate_proxies().front().host;
   if (selector.value == "producer") return drill.producers.front().host;
@@ -64,6 +66,11 @@ std::string host_at_start(const Drill& drill, const faults::Selector& selector) 
 
 std::vector<std::string> hosts_at_start(const Drill& drill, const faults::Selector& selector) {
   std::vector<std::string> hosts;
+  if (selector.by == faults::Selector::By::role) {
+    for (const CommandSpec* const program : drill.application.with_role_line(selector.value))
+      hosts.push_back(program->host);
+    if (!hosts.empty()) return hosts;
+  }
   if (selector.by != faults::Selector::By::label) {
     const std::string host = host_at_start(drill, selector);
     if (!host.empty()) hosts.push_back(host);

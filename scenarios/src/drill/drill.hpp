@@ -561,12 +561,21 @@ struct Drill {
   std::optional<ProxiesSpec> proxies = std::nullopt;
   bool shortcuts = true;                                   // See takes_shortcuts in beginning.hpp.
   std::optional<std::uint64_t> start_seed = std::nullopt;  // See seed_of_beginning.
+  // The programs that an HA mode runs in place of brokers. Only their names, hosts and sections of
+  // that mode are set. A drill with these has no brokers.
+  std::vector<BrokerSpec> moving_programs = {};
 
+  // Returns what the HA mode runs: the brokers, or else those programs.
+  const std::vector<BrokerSpec>& movable() const {
+    return moving_programs.empty() ? brokers : moving_programs;
+  }
+  std::vector<BrokerSpec>& movable() { return moving_programs.empty() ? brokers : moving_programs; }
   // Returns the proxies that are processes of their own.
   std::span<const ProxiesSpec::Member> separate_proxies() const {
     return proxies ? std::span(proxies->members) : std::span<const ProxiesSpec::Member>();
   }
   bool has_programs() const { return !application.programs.empty(); }
+  bool has_only_programs() const { return has_programs() && brokers.empty(); }
   // Returns false if only the user's programs send.
   bool has_own_load() const { return !has_programs() || !producers.empty(); }
   // Returns true if the history has the messages of the user's programs.

@@ -26,7 +26,7 @@ bool has_part(reports::DrillPart part, const Drill& drill, const Cell& cell) {
        part == delayed_producer || part == transactional_producer))
     return true;
   switch (part) {
-    case broker: return !drill.brokers.empty();
+    case broker: return !drill.movable().empty();
     case slave: return !drill.brokers.empty() && drill.brokers.size() > drill.groups.size();
     case name_server: return !drill.name_servers.empty();
     case routed_producer:

@@ -36,8 +36,15 @@ class HaRules {
   // Returns the key of the topology that selects this mode, if no key of a broker does. The mode
   // reads that key in `complete`.
   virtual std::string_view topology_section() const { return ""; }
-  // Adds the defaults of that key to a topology whose brokers and name servers have hosts.
-  virtual void fill_defaults(nlohmann::ordered_json& /*topology*/) const {}
+  // Adds the defaults of these keys to a topology whose brokers and name servers have hosts.
+  // `movable` has the brokers, or else the programs.
+  virtual void fill_defaults(nlohmann::ordered_json& /*topology*/,
+                             nlohmann::ordered_json& /*movable*/) const {}
+  // Returns true if one of the user's programs can have the mode's section, in place of a broker.
+  virtual bool moves_programs() const { return false; }
+  // Checks such a program, and adds what the mode decides. `placed` has its section.
+  virtual void complete_program(const JsonAt& /*json*/, const BrokerSpec& /*placed*/,
+                                CommandSpec& /*program*/) const {}
   // Returns where a scenario selects the mode, for messages such as "add fencing to a broker".
   std::string selector_text() const {
     return section().empty() ? "/topology/" + std::string(topology_section())

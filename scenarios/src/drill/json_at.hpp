@@ -27,7 +27,11 @@ class JsonAt : public JsonCursor<JsonAt> {
   // a leading slash is relative to the parent of the checked value.
   using Needs = std::initializer_list<std::string>;
 
-  JsonAt(Problems& problems, const Json& value) : JsonCursor(value), problems_(problems) {}
+  JsonAt(Problems& problems, const Json& value)
+      : JsonCursor(value), problems_(problems), root_(&value) {}
+
+  // Returns the value with which the reading began.
+  JsonAt root() const { return {problems_, *root_}; }
 
   // Records an error, unless this value or one of `needs` already has one.
   void report(const std::string& why, Needs needs = {}) const;
@@ -97,6 +101,7 @@ class JsonAt : public JsonCursor<JsonAt> {
   void report_missing(const std::string& key) const;
 
   Problems& problems_;
+  const Json* root_;
 };
 
 // Parses JSON with comments and trailing commas. Throws InputError for a syntax error, for a key

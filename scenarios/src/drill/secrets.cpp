@@ -124,6 +124,15 @@ class SecretExtractor {
   int count_ = 0;
 };
 
+void extract_from_command(nlohmann::ordered_json& command, SecretExtractor& extractor) {
+  std::string option;
+  for (nlohmann::ordered_json& argument : command) {
+    extractor.extract(option, argument);
+    option = argument.is_string() ? argument.get<std::string>() : "";
+    if (!option.starts_with('-') || !std::ranges::all_of(option, is_name_character)) option.clear();
+  }
+}
+
 }  // namespace
 
 std::map<std::string, std::string> extract_secrets(nlohmann::ordered_json& scenario) {
@@ -134,14 +143,9 @@ std::map<std::string, std::string> extract_secrets(nlohmann::ordered_json& scena
       for (const auto& variable : program["environment"].items())
         extractor.extract(variable.key(), variable.value());
     }
-    if (!program.contains("run")) continue;
-    std::string option;
-    for (nlohmann::ordered_json& argument : program["run"]) {
-      extractor.extract(option, argument);
-      option = argument.is_string() ? argument.get<std::string>() : "";
-      if (!option.starts_with('-') || !std::ranges::all_of(option, is_name_character))
-        option.clear();
-    }
+    if (program.contains("run")) extract_from_command(program["run"], extractor);
+    if (program.contains("ready") && program["ready"].contains("run"))
+      extract_from_command(program["ready"]["run"], extractor);
   }
   return std::move(extractor.secrets);
 }

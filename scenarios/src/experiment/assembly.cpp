@@ -76,18 +76,31 @@ void note_validated_disks(const Drill& drill, reports::NoteBook& notes) {
   }
 }
 
+// Removes the lines about the model of the broker and its JVM if the drill has only programs.
+std::vector<std::string> concerning(const Drill& drill, std::vector<std::string> lines) {
+  constexpr auto kOfBrokers = std::to_array<std::string_view>(
+      {"broadcasting", "tiered storage", "CPU time", "host: running Java", "host: the Java heap"});
+  std::erase_if(lines, [&](const std::string& line) {
+    const auto begins_it = [&line](std::string_view topic) { return line.starts_with(topic); };
+    return drill.has_only_programs() && std::ranges::any_of(kOfBrokers, begins_it);
+  });
+  return lines;
+}
+
 // Adds the notes about the simulated machines.
 void add_assumptions(Experiment& experiment) {
   reports::NoteBook& notes = experiment.facts.notes;
-  notes.add_all(NoteKind::assumption,
-                assumptions_of(experiment.drill, !experiment.world().rocketmq));
+  notes.add_all(
+      NoteKind::assumption,
+      concerning(experiment.drill, assumptions_of(experiment.drill, !experiment.world().rocketmq)));
   for (const Cell& cell : experiment.cells) {
     note_validated_disks(drill_of(experiment, cell), notes);
     notes.add_all(NoteKind::assumption, reservation_assumptions(drill_of(experiment, cell)));
   }
   notes.add_all(NoteKind::assumption, pool_assumptions(experiment));
-  if (!experiment.world().rocketmq) notes.add(NoteKind::not_modelled, "broadcasting consumers");
-  notes.add_all(NoteKind::not_modelled, not_modelled());
+  std::vector<std::string> missing = not_modelled();
+  if (!experiment.world().rocketmq) missing.insert(missing.begin(), "broadcasting consumers");
+  notes.add_all(NoteKind::not_modelled, concerning(experiment.drill, std::move(missing)));
   if (auto tight = tight_memory_notice(experiment.drill))
     notes.add(NoteKind::difference, std::move(*tight));
 }

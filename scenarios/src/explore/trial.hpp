@@ -27,6 +27,9 @@ Trial trial_of(const Experiment& experiment, const Cell& cell, std::uint64_t see
 // second one means that the run is inconclusive only for want of a fault or of a redelivery.
 inline constexpr const char* kTestedCheck = "tested ";
 inline constexpr const char* kOnlyLacksEvidence = "only lacks evidence";
+// The text of an assertion that must be reached follows one of these two.
+inline constexpr const char* kOpenAssertion = "open assertion ";
+inline constexpr const char* kMetAssertion = "met assertion ";
 inline constexpr const char* kProgramCrashed = "program crashed";
 
 // What is kept of a run among thousands.

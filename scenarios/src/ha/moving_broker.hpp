@@ -1,4 +1,5 @@
-// What the modes have in common whose brokers move between hosts together with their store.
+// What the modes have in common whose brokers or programs move between hosts together with their
+// store.
 #pragma once
 
 #include <algorithm>
@@ -27,7 +28,7 @@ inline faults::Undo destroy_disk(Volume& disk) {
 
 // Makes this node the one that the broker's name means. It inherits the counters of the old one.
 inline void make_current(NodeTable& nodes, Node& broker) {
-  Node& listed = nodes.broker(broker.index);
+  Node& listed = nodes.movable(broker.index);
   if (&listed == &broker) return;
   broker.stats = std::exchange(listed.stats, {});
   nodes.activate(broker);

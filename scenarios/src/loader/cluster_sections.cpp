@@ -314,6 +314,8 @@ void read_bugs(const JsonAt& bugs, Drill& drill) {
                              mode->section().empty() ? mode->selector_text() : mode->section()),
                  {kBrokerMembers});
     }
+    if (drill.brokers.empty() && !drill.ha->owns_bug(*known))
+      bug.refuse("is a bug of the broker, and this drill has none; remove it", {kBrokerNames});
     drill.behaviour.bugs.push_back(bug.text());
   });
 }
@@ -360,11 +362,10 @@ void read_conf(const JsonAt& conf, Drill& drill) {
 
 void read_behaviour(const JsonAt& behaviour, Drill& drill) {
   behaviour.allow_only({"preset", "set", "bugs", "buggify"});
-  for (const char* key : {"bugs", "buggify"}) {
-    if (behaviour.has(key) && drill.brokers.empty()) {
-      behaviour.at(key).report(kOnlyWithBrokers, {kBrokerNames});
-    }
-  }
+  if (behaviour.has("bugs") && drill.movable().empty())
+    behaviour.at("bugs").report(kOnlyWithBrokers, {kBrokerNames});
+  if (behaviour.has("buggify") && drill.brokers.empty())
+    behaviour.at("buggify").report(kOnlyWithBrokers, {kBrokerNames});
   behaviour.read("preset", drill.behaviour.preset, read_preset);
   behaviour.with("bugs", read_bugs, drill);
   behaviour.with("buggify", read_buggify, drill.behaviour);

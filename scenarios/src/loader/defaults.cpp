@@ -121,7 +121,7 @@ void place_commands(Json* programs, Json* topology) {
   }
 }
 
-ClusterShape fill_topology(Json* topology, std::int64_t aged_log) {
+ClusterShape fill_topology(Json* topology, Json* programs, std::int64_t aged_log) {
   set_default(topology, "hosts", Json::object());
   Json* const hosts = find_member(topology, "hosts");
   const std::vector<NamedValue> shared_disks = children_of(find_member(topology, "disks"));
@@ -144,7 +144,10 @@ ClusterShape fill_topology(Json* topology, std::int64_t aged_log) {
     shape.has_name_servers = true;
   }
   for (const HaMode* const mode : ha_modes()) {
-    if (hosts != nullptr && hosts->is_object()) mode->fill_defaults(*topology);
+    Json none = Json::object();
+    Json* const movable = shape.has_brokers ? find_member(topology, "brokers") : programs;
+    if (hosts != nullptr && hosts->is_object())
+      mode->fill_defaults(*topology, movable != nullptr && movable->is_object() ? *movable : none);
   }
   if (hosts != nullptr && hosts->is_object()) fill_proxy_defaults(*topology);
   for (const auto& [name, host] : children_of(hosts)) {
@@ -375,8 +378,9 @@ void fill_defaults(const std::string& file, Json& scenario) {
                       : R"({"brokers": {"broker-a": {}}})"));
   if (has_programs)
     place_commands(find_member(&scenario, "programs"), find_member(&scenario, "topology"));
-  const ClusterShape shape = fill_topology(find_member(&scenario, "topology"),
-                                           aged_log_bytes(find_member(&scenario, "store")));
+  const ClusterShape shape =
+      fill_topology(find_member(&scenario, "topology"), find_member(&scenario, "programs"),
+                    aged_log_bytes(find_member(&scenario, "store")));
   set_default(
       &scenario, "load",
       Json::parse(shape.has_brokers && !has_application ? R"({"producers": {"producer": {}}})"

@@ -21,7 +21,7 @@ void check_trouble_on(const std::string& host, const JsonAt& json, const FaultSp
   const faults::DiskTrouble& trouble = fault.trouble;
   refuse_diskless(json.at("on"), host, drill);
   const bool shared = shared_disk_of(drill, host) != nullptr;
-  if (fault.kind == FaultKind::disk_fill && shared && drill.brokers.empty()) {
+  if (fault.kind == FaultKind::disk_fill && shared && drill.movable().empty()) {
     json.at("on").refuse(
         "disk.fill supports a shared disk only if a fenced broker uses it; choose a host with its "
         "own disk");

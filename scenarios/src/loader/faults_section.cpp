@@ -19,6 +19,7 @@ using faults::Subject;
 
 // Whether something of the topology has that role at the start.
 bool has_role(const Drill& drill, const std::string& role) {
+  if (!drill.application.with_role_line(role).empty()) return true;
   if (role == "nameserver") return !drill.name_servers.empty();
   if (role == "proxy") return !drill.separate_proxies().empty();
   if (role == "producer") return !drill.producers.empty();
@@ -34,6 +35,11 @@ Names roles_of(const Drill& drill) {
        {"master", "slave", "nameserver", "producer", "consumer", "controller", "proxy"}) {
     if (has_role(drill, role)) roles.push_back(role);
   }
+  for (const CommandSpec& program : drill.application.programs) {
+    for (const auto& [role, pattern] : program.role_lines) {
+      if (!std::ranges::contains(roles, role)) roles.push_back(role);
+    }
+  }
   return roles;
 }
 
@@ -43,11 +49,12 @@ faults::Selector read_role(const JsonAt& json, const std::string& role, Subject 
                            const Drill& drill) {
   if (!has_role(drill, role)) {
     json.refuse(no_such("process with the role", role, roles_of(drill)),
-                {kBrokerRoles, kNameServerNames, kProgramNames, "/topology/proxies"});
+                {kBrokerRoles, kNameServerNames, kProgramNames, "/topology/proxies", "/programs"});
   }
   if (subject == Subject::producer && role != "producer") json.refuse("must be a producer");
   if (subject == Subject::consumer && role != "consumer") json.refuse("must be a consumer");
-  if (subject == Subject::broker && (role == "controller" || role == "proxy"))
+  if (subject == Subject::broker &&
+      (role == "controller" || role == "proxy" || !drill.application.with_role_line(role).empty()))
     json.refuse("must be a broker");
   return {faults::Selector::By::role, role};
 }
@@ -178,7 +185,8 @@ void check_role_of_target(const JsonAt& json, const FaultSpec& fault, const Dril
     if (role != CommandRole::step)
       json.at("on").refuse("must be a program with the role step", {"/programs"});
     if (fault.lasts) json.at("for").refuse("the step ends when its program exits; remove \"for\"");
-  } else if (program != nullptr && fault.kind == faults::FaultKind::operator_upgrade) {
+  } else if (fault.kind == faults::FaultKind::operator_upgrade &&
+             (program != nullptr || !drill.application.with_role_line(fault.on.value).empty())) {
     json.at("on").refuse("must be one of RocketMQ's servers");
   } else if (entry_of(fault.kind).subject == Subject::process &&
              (role == CommandRole::setup || role == CommandRole::verifier)) {
@@ -369,8 +377,10 @@ void read_members_of_kind(const JsonAt& json, const Drill& drill, Operators oper
   if (entry_of(fault.kind).subject == Subject::links) {
     json.read("direction", fault.separation.direction, read_cut_direction);
     json.read("traffic", fault.separation.traffic, read_traffic, drill);
-    json.with("from", read_other_side, fault.on, drill, operators.promote || operators.demote,
-              fault.separation);
+    const auto shows_role = [](const CommandSpec& each) { return !each.role_lines.empty(); };
+    const bool roles_move = operators.promote || operators.demote ||
+                            std::ranges::any_of(drill.application.programs, shows_role);
+    json.with("from", read_other_side, fault.on, drill, roles_move, fault.separation);
   } else if (takes(fault.kind, "from")) {
     json.require("from", fault.separation.from, [&drill](const JsonAt& from) {
       return faults::Selector{faults::Selector::By::name, read_host_name(from, drill)};

@@ -70,9 +70,10 @@ void read_release(const JsonAt& version, Drill& drill) {
   drill.behaviour.preset = Behaviour::preset_on(drill.behaviour.preset, *release);
 }
 
-// In a drill with brokers, a host without a boot time takes it from the timing profile.
+// In a drill with brokers or moving programs, a host without a boot time takes it from the timing
+// profile.
 void set_boot_times(const JsonAt& root, Drill& drill) {
-  if (drill.brokers.empty() || drill.timing.legacy) return;
+  if (drill.movable().empty() || drill.timing.legacy) return;
   root.with("topology", [&drill](const JsonAt& topology) {
     for (HostSpec& host : drill.hosts) {
       const JsonAt json = topology.at("hosts").at(host.name);

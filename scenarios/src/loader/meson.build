@@ -13,6 +13,7 @@ drill_sources += files(
   'loader.cpp',
   'matrix_section.cpp',
   'mount_section.cpp',
+  'moving_programs.cpp',
   'path_settings.cpp',
   'phases_section.cpp',
   'program_triggers.cpp',

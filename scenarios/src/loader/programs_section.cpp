@@ -6,7 +6,8 @@
 #include "faults/plan/program_points.hpp"
 #include "scenarios/src/drill/line_pattern.hpp"
 #include "scenarios/src/drill/placeholders.hpp"
-#include "scenarios/src/drill/word.hpp"
+#include "scenarios/src/drill/stop_signals.hpp"
+#include "scenarios/src/loader/moving_programs.hpp"
 #include "scenarios/src/loader/sections.hpp"
 
 namespace drydock::scenarios {
@@ -86,10 +87,24 @@ void read_facts(const JsonAt& facts, CommandSpec& spec) {
   });
 }
 
-void read_ready(const JsonAt& json, CommandSpec& spec) {
-  if (!json.is_object() || json.has("port") == json.has("line"))
-    json.refuse(R"(must be {"port": NUMBER} or {"line": PATTERN})");
-  json.allow_only({"port", "line"});
+void read_role_lines(const JsonAt& roles, const Drill& drill, CommandSpec& spec) {
+  if (!roles.is_object() || roles.keys().empty())
+    roles.refuse(R"(must be an object such as {"leader": PATTERN, "follower": PATTERN})");
+  Names taken = {"nameserver", "proxy", "producer", "consumer"};
+  if (!drill.brokers.empty()) append(taken, Names{"master", "slave", "controller"});
+  roles.each_member([&](const std::string& name, const JsonAt& json) {
+    refuse_odd_name(name, json);
+    if (std::ranges::contains(taken, name)) json.refuse("this role is reserved; rename it");
+    compiled_pattern(json);
+    spec.role_lines[name] = json.text();
+  });
+}
+
+void read_ready(const JsonAt& json, const Drill& drill, CommandSpec& spec) {
+  if (!json.is_object() || json.keys().size() != 1)
+    json.refuse(R"(must be {"port": NUMBER}, {"line": PATTERN} or {"run": COMMAND})");
+  json.allow_only({"port", "line", "run"});
+  json.read("run", spec.ready_command, read_command_line, drill);
   json.read("port", spec.ready_port, &JsonAt::count, 1, 65'535);
   json.with("line", [&spec](const JsonAt& line) {
     compiled_pattern(line);
@@ -106,6 +121,8 @@ void refuse_keys_of_other_roles(const JsonAt& json, const CommandSpec& spec) {
   refuse_unless("after", spec.precedes_load(), "a server or a setup");
   refuse_unless("ready", spec.precedes_load() || spec.role == step, "a server, a setup or a step");
   refuse_unless("restart", spec.role == server || spec.role == client, "a server or a client");
+  refuse_unless("role_lines", spec.role == server, "a server");
+  refuse_unless("stop_signal", spec.role == server || spec.role == client, "a server or a client");
   refuse_unless("after_power_loss", spec.role == verifier, "a verifier");
   if ((spec.role == setup || spec.role == step) && spec.ready_line.empty()) {
     json.report(R"(needs "ready": {"line": PATTERN} for the line that shows its success, because )"
@@ -119,8 +136,10 @@ void refuse_keys_of_other_roles(const JsonAt& json, const CommandSpec& spec) {
 void read_program(const JsonAt& json, const Drill& drill, CommandSpec& spec) {
   if (json.has("java") || json.has("arguments"))
     json.refuse(R"(write the whole command as "run": ["java", "-jar", FILE, ARGUMENT, ...])");
-  json.allow_only({"run", "role", "host", "environment", "files", "after", "ready", "facts",
-                   "restart", "after_power_loss"});
+  Names keys = {"run",   "role",  "host",    "environment",      "files",      "after",
+                "ready", "facts", "restart", "after_power_loss", "role_lines", "stop_signal"};
+  append(keys, sections_of_moving_programs());
+  json.allow_only(keys);
   json.require("run", spec.run, read_command_line, drill);
   json.read("role", spec.role, one_of(kRoleWords));
   json.require("host", spec.host, read_host_name, drill);
@@ -133,12 +152,15 @@ void read_program(const JsonAt& json, const Drill& drill, CommandSpec& spec) {
   });
   json.read("files", spec.files, read_texts);
   json.read("after", spec.after, read_texts);
-  json.with("ready", read_ready, spec);
+  json.with("ready", read_ready, drill, spec);
+  json.with("role_lines", read_role_lines, drill, spec);
+  json.read("stop_signal", spec.stop_signal, one_of(kStopSignals));
   json.with("facts", read_facts, spec);
   spec.restarts = spec.role == CommandRole::server;
   json.read("restart", spec.restarts, &JsonAt::boolean);
   json.read("after_power_loss", spec.after_power_loss, &JsonAt::boolean);
   refuse_keys_of_other_roles(json, spec);
+  fit_program_to_mode(json, drill, spec);
 }
 
 void check_predecessors(const JsonAt& after, const CommandSpec& spec,

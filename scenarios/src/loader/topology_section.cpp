@@ -6,6 +6,7 @@
 #include "scenarios/src/drill/nvme_words.hpp"
 #include "scenarios/src/drill/word.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/loader/moving_programs.hpp"
 #include "scenarios/src/loader/proxies_section.hpp"
 #include "scenarios/src/loader/sections.hpp"
 
@@ -319,17 +320,7 @@ void read_broker(const JsonAt& json, Drill& drill, BrokerSpec& broker) {
   }
   json.allow_only(keys);
   json.require("host", broker.host, read_host_name, drill);
-  for (const HaMode* const mode : ha_modes().subspan(1)) {
-    json.with(std::string(mode->section()), [&](const JsonAt& section) {
-      if (drill.ha != ha_modes().front() && drill.ha != mode) {
-        section.refuse(fmt::format("a topology has one HA mode; remove either this or {}",
-                                   drill.ha->section()));
-      }
-      drill.ha = mode;
-      if (mode->is_platform()) drill.platform = mode;
-      mode->read_section(section, drill, broker);
-    });
-  }
+  read_mode_section(json, drill, broker);
   json.read("role", broker.role, read_choice, Names{"master", "slave"}, "");
   const auto found = std::ranges::find(drill.hosts, broker.host, &HostSpec::name);
   const HostSpec host = found == drill.hosts.end() ? HostSpec() : *found;
@@ -444,10 +435,11 @@ void read_topology(const JsonAt& topology, Drill& drill, bool has_programs) {
   drill.ha = ha_modes().front();  // Until a broker has the section of another mode.
   const bool has_brokers = topology.has("brokers");
   topology.with("hosts", read_all_hosts, drill);
-  topology.with("disks", read_shared_disks, has_brokers, drill);
+  topology.with("disks", read_shared_disks, has_brokers || has_programs, drill);
   topology.with("links", read_links, drill);
   topology.with("object_store", read_object_store, drill.object_store);
   topology.with("brokers", read_brokers, drill);
+  topology.root().with("programs", read_moving_programs, drill);
   topology.with("name_servers", read_name_servers, drill);
   for (const char* key : {"links", "name_servers", "object_store"}) {
     if (has_brokers || has_programs || !topology.has(key)) continue;

@@ -58,6 +58,9 @@ class ApplicationJudge {
   reports::ApplicationReport judge() {
     report_.has_own_load = cluster_.drill.has_own_load();
     judge_programs();
+    report_.assertions = commands_.assertions;
+    for (reports::AssertionReport& assertion : report_.assertions)
+      assertion.is_demanded = cluster_.drill.demands == reports::Demands::all;
     for (const auto& [name, fact] : commands_.facts)
       report_.facts.push_back(summary_of(name, fact, span_));
     for (const auto& [group, counts] : cluster_.wire.work.groups())
@@ -187,16 +190,19 @@ class ApplicationJudge {
               "If it needs more time, lengthen phases/hold.");
       }
       if (each.spec.role != CommandRole::server || each.is_ready() || !each.spec.restarts ||
-          each.node.host.destroyed())
+          each.is_lost())
         continue;
-      const std::string text = fmt::format("{} did not get ready again{}: {}", name,
-                                           final_power_loss_text(), each.obstacle());
+      const std::string cause = each.spec.moves ? cluster_.deployment->why_not_started() : "";
+      const std::string text =
+          fmt::format("{} did not get ready again{}: {}{}", name, final_power_loss_text(),
+                      cause.empty() ? "" : cause + "; ", each.obstacle());
       if (end_.is_idle || each.summary.crashes > 0) {
         report_.stalls.push_back(text);
       } else {
         doubt(DoubtKind::program, name, text, "Lengthen phases/settle.");
       }
     }
+    std::ranges::sort(report_.programs, {}, &reports::ProgramSummary::name);
     for (const std::string& text : commands_.failed_steps)
       doubt(DoubtKind::program, "a step", text, "");
     for (const auto& [name, why] : end_.failed_verifiers)

@@ -102,9 +102,11 @@ void ApplicationRun::start_due_programs() {
   };
   for (CommandNode& each : commands_.all()) {
     if (!each.spec.precedes_load()) continue;
-    if (each.summary.starts == 0) {
+    // An HA mode starts its program again and again.
+    const std::int64_t began_ns = each.spec.moves ? 0 : each.launched_ns;
+    if (each.summary.starts == 0 && !each.spec.moves) {
       if (std::ranges::all_of(each.spec.after, is_ready)) each.launch();
-    } else if (!each.is_ready() && now_ns() > each.launched_ns + kReadyLimit.count_ns() &&
+    } else if (!has_started(each) && now_ns() > began_ns + kReadyLimit.count_ns() &&
                commands_.failure.empty()) {
       commands_.failure = fmt::format("{} was not ready after {}: {}", each.spec.name,
                                       text_of(kReadyLimit), each.obstacle());
@@ -112,9 +114,13 @@ void ApplicationRun::start_due_programs() {
   }
 }
 
+bool ApplicationRun::has_started(const CommandNode& program) const {
+  return program.is_ready() && (!program.spec.moves || cluster_.deployment->settled());
+}
+
 bool ApplicationRun::has_started() const {
-  return std::ranges::all_of(commands_.all(), [](const CommandNode& each) {
-    return !each.spec.precedes_load() || each.is_ready();
+  return std::ranges::all_of(commands_.all(), [this](const CommandNode& each) {
+    return !each.spec.precedes_load() || has_started(each);
   });
 }
 
@@ -137,7 +143,7 @@ bool ApplicationRun::runs(CommandRole role) const {
 bool ApplicationRun::are_servers_ready() const {
   return std::ranges::all_of(commands_.all(), [](const CommandNode& each) {
     return each.spec.role != CommandRole::server || each.is_ready() || !each.spec.restarts ||
-           each.node.host.destroyed();
+           each.is_lost();
   });
 }
 
@@ -291,8 +297,9 @@ void ApplicationRun::finish(bool is_idle) {
 
 void ApplicationRun::set_power(bool on) {
   std::set<std::string> hosts;
-  for (const CommandSpec& spec : cluster_.drill.application.programs) {
-    if (spec.role == CommandRole::server || spec.after_power_loss) hosts.insert(spec.host);
+  for (const CommandNode& each : commands_.all()) {
+    if (each.spec.role == CommandRole::server || each.spec.after_power_loss)
+      hosts.insert(each.node.host.name());
   }
   for (const std::string& name : hosts) {
     HostHandle& host = cluster_.world.host(name);

@@ -58,6 +58,7 @@ class ApplicationRun final : Wakeup {
   }
   // Returns true if there are checks, or if a message was sent and delivered after that time.
   bool has_new_messages(std::int64_t since_ns) const;
+  bool has_started(const CommandNode& program) const;
   bool runs(CommandRole role) const;
   bool are_servers_ready() const;
   bool is_power_loss_due() const;

@@ -14,6 +14,7 @@
 #include "scenarios/src/run/copy_audit.hpp"
 #include "scenarios/src/run/deferred_result.hpp"
 #include "scenarios/src/run/ledger_report.hpp"
+#include "scenarios/src/run/program_takeovers.hpp"
 #include "scenarios/src/run/result.hpp"
 #include "scenarios/src/run/stopped_senders.hpp"
 
@@ -239,6 +240,9 @@ bool DrillRun::has_come(const PhaseSpec& phase) const {
 }
 
 bool DrillRun::ends_early() {
+  // The phase `programs` waits for those that the HA mode starts, and says why one does not start.
+  const bool moves_programs = !cluster_.drill.moving_programs.empty();
+  if (phase_ == Phase::start && moves_programs) return true;
   if (phase_ == Phase::start)
     return cluster_.brokers_serving() && cluster_.shared_disks_mounted() && start_proxies(cluster_);
   if (phase_ == Phase::prepare) return preparation_->done();
@@ -369,6 +373,8 @@ reports::RunResult DrillRun::result() {
   run.disks = disks_.in_hold();
   run.application = application_report_;
   if (run.application) add_ledger(cluster_, judged_facts_, *run.application);
+  if (run.application && !cluster_.drill.moving_programs.empty())
+    run.application->takeovers = takeovers_of_programs(cluster_, run, times_.settle_ns);
   // A fault can replace a disk, and with it the counters.
   if (const auto total = run.faults.empty() ? world_.traffic() : std::nullopt;
       total && traffic_before_load_) {

@@ -4,7 +4,7 @@
 //   heal_watch  whether the cluster has recovered
 //   disk_meter  disk use during the phases
 //   application_run  the user's own programs; application_report and ledger_report judge them,
-//               with stopped_senders
+//               with stopped_senders and program_takeovers
 //   repair      brokers that do not start
 //   read_back   what the stores hold at the end
 //   result      the checkers and measurements

@@ -9,6 +9,7 @@ run_sources += files(
   'heal_watch.cpp',
   'ledger_report.cpp',
   'link_users.cpp',
+  'program_takeovers.cpp',
   'proxy_reach.cpp',
   'read_back.cpp',
   'repair.cpp',

@@ -21,7 +21,7 @@ void TracedNode::take_text(int stream, std::string_view text) {
 }
 
 void TracedNode::end_lines() {
-  for (const int stream : {1, 2}) {
+  for (const int stream : {1, 2, sim::traced::kReportStream}) {
     if (has_open_line(stream)) take_text(stream, "\n");
   }
 }

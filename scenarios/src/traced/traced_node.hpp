@@ -40,7 +40,7 @@ class TracedNode : public sim::traced::Supervisor {
  private:
   void child_ended(const sim::traced::ChildEnding& child) final;
 
-  std::array<std::string, 3> open_lines_;  // The index is the stream's descriptor.
+  std::array<std::string, sim::traced::kReportStream + 1> open_lines_;  // By stream.
 };
 
 }  // namespace drydock::scenarios

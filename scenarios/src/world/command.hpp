@@ -7,10 +7,18 @@
 #include "scenarios/src/drill/application_spec.hpp"
 #include "scenarios/src/drill/secrets.hpp"
 
+namespace drydock {
+class Observer;
+}  // namespace drydock
+
 namespace drydock::scenarios {
 
 class CommandWatcher {
  public:
+  // The process has begun to run. `observer` gets its events for as long as it is alive.
+  virtual void began(Observer& observer) = 0;
+  // Gets a line of the file in which the program reports its assertions, without any secrets.
+  virtual void reported(const std::string& line) = 0;
   // Gets a line of the standard output (1) or error (2). It must not keep any of the `secrets`.
   virtual void printed(int stream, const std::string& line, const Secrets& secrets) = 0;
   virtual void listens(std::uint16_t port) = 0;
@@ -32,6 +40,7 @@ struct CommandProgram {
   std::map<std::string, std::string> values;  // Those of the placeholders, by their names.
   std::string hosts;                          // The text of /etc/hosts.
   CommandWatcher& watcher;
+  bool is_readiness = false;  // If it is true, this runs the spec's ready_command.
 };
 
 }  // namespace drydock::scenarios

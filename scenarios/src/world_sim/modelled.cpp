@@ -43,13 +43,14 @@ void add_timing(const Drill& drill, std::vector<std::string>& lines) {
         "timing: legacy; starts and stops take no time, and all timers start in step");
     return;
   }
-  if (drill.brokers.empty()) return;
-  const JvmSpec& jvm = drill.brokers.front().jvm;
-  lines.push_back(fmt::format(
-      "timing ({}): a broker starts in {}, plus {} to pre-touch its heap, and stops in {}",
-      timing.source, range_text(timing.broker_start),
-      range_text({pre_touch_time(timing, jvm.pre_touch ? jvm.heap_bytes : 0)}),
-      range_text(timing.broker_stop)));
+  if (drill.movable().empty()) return;
+  const JvmSpec& jvm = drill.movable().front().jvm;
+  if (!drill.brokers.empty())
+    lines.push_back(fmt::format(
+        "timing ({}): a broker starts in {}, plus {} to pre-touch its heap, and stops in {}",
+        timing.source, range_text(timing.broker_start),
+        range_text({pre_touch_time(timing, jvm.pre_touch ? jvm.heap_bytes : 0)}),
+        range_text(timing.broker_stop)));
   if (timing.full_check_bytes_per_second > 0) {
     lines.push_back(fmt::format(
         "timing: each check of a shared disk is a full one, at {} MB of used space per second",
@@ -161,6 +162,12 @@ std::vector<std::string> assumptions_of(const Drill& drill, bool models_jvm) {
         Lines(sim::kFsAssumed), Lines(sim::kHostAssumed), Lines(sim::kProfilesAssumed)}) {
     lines.insert(lines.end(), part.begin(), part.end());
   }
+  for (const BrokerSpec& program : drill.moving_programs) {
+    lines.push_back(program.name +
+                    ": its name resolves to an address that follows it to each host at once, like "
+                    "a floating address or a Service");
+  }
+  if (drill.has_only_programs()) return lines;
   lines.push_back(
       "addresses: simulated addresses replace brokerIP1, brokerIP2, haMasterAddress and "
       "namesrvAddr of broker.conf; a broker without a brokerName takes that of its group; with "

@@ -151,7 +151,7 @@ SimStorage::SimStorage(sim::Kernel& kernel, sim::SimNetwork& network, const Dril
     options.reservations = sim::reservations_named(spec.target);
     for (const std::string& name : spec.variations)
       options.reservations = sim::with_variation(present(options.reservations), name);
-    options.owned_from_first_write = !drill.brokers.empty();
+    options.owned_from_first_write = !drill.movable().empty();
     put_profile(spec.disk, options);
     const auto owner = std::ranges::find(drill.hosts, spec.mounted_by, &HostSpec::name);
     const sim::FileSystemOptions files = files_of(*owner, spec.disk);

@@ -90,6 +90,10 @@ void add_application(const reports::RunResult& result,
     if (report.tested && result.fault_took_effect())
       outcome.features.push_back(kTestedCheck + report.check.text());
   }
+  for (const reports::AssertionReport& each : application.assertions) {
+    if (each.must_be_reached)
+      outcome.features.push_back((each.is_open() ? kOpenAssertion : kMetAssertion) + each.text());
+  }
   outcome.acked += keys;
   if (std::ranges::any_of(application.programs, &reports::ProgramSummary::crashes))
     outcome.features.emplace_back(kProgramCrashed);

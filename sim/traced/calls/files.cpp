@@ -1,6 +1,7 @@
 // The size, durability and caching of open files.
 #include "sim/traced/calls/table.hpp"
 #include "sim/traced/memory_file.hpp"
+#include "sim/traced/streams.hpp"
 
 namespace drydock::sim::traced {
 namespace {
@@ -67,6 +68,7 @@ Task<Word> sys_sync_file_range(Call& call) {
 Task<Word> resize(Call& call, std::shared_ptr<OpenFile> opened) {
   fail_if((opened->flags & O_PATH) != 0, EBADF);
   fail_if(!opened->writable(), EINVAL);
+  if (is_report(*opened)) co_return 0;
   if (MemoryObject* const object = in_memory(opened)) {
     object->resize(call[1]);
     co_return 0;

@@ -90,7 +90,9 @@ class ControllerMode final : public HaMode {
   std::string_view section() const override { return ""; }
   std::string_view topology_section() const override { return "controllers"; }
   bool elects_masters() const override { return true; }
-  void fill_defaults(Json& topology) const override { fill_controller_defaults(topology); }
+  void fill_defaults(Json& topology, Json& /*movable*/) const override {
+    fill_controller_defaults(topology);
+  }
 
   std::vector<std::string> real_only_settings(const Drill& drill) const override {
     const ControllersSpec& spec = controllers_of(drill);

@@ -29,22 +29,20 @@ Task<void> run_after(const Clock& clock, Duration delay, Task<void> program) {
 
 FencedDeployment::FencedDeployment(Cluster& cluster)
     : cluster_(cluster), storage_(*cluster.world.shared_storage()) {
-  for (std::size_t i = 0; i < cluster.drill.brokers.size(); ++i)
-    add_fencing(cluster.nodes.broker(i));
+  for (std::size_t i = 0; i < cluster.drill.movable().size(); ++i)
+    add_fencing(cluster.nodes.movable(i));
 }
 
 void FencedDeployment::add_fencing(Node& home) {
   const Drill& drill = cluster_.drill;
-  const BrokerSpec& spec = drill.brokers[home.index];
+  const BrokerSpec& spec = drill.movable()[home.index];
   Fenced& fenced = fenced_.emplace_back();
   fenced.spec = &*spec.fencing;
   fenced.disks = disks_of(spec);
   fenced.disk = &storage_.volume(spec.fencing->disk);
   home.supervised = false;
   home.volume = spec.fencing->disk;
-  Node& spare = cluster_.nodes.add_spare(home, cluster_.world.host(spec.fencing->shadow_host));
-  StoreConfiguration& store = spare.configuration->store;
-  spare.host.describe_to(store);
+  Node& spare = add_spare(cluster_, home, cluster_.world.host(spec.fencing->shadow_host));
   fenced.brokers = {&home, &spare};
   const Duration start = start_is_fixed(drill) ? fenced.spec->start : home.start_time;
   if (start_is_fixed(drill)) home.start_time = spare.start_time = Duration();
@@ -61,12 +59,15 @@ void FencedDeployment::add_fencing(Node& home) {
   history.broker_index = static_cast<std::int32_t>(home.index);
   history.window_ns = fenced.spec->window().count_ns();
   history.recovery_window_ns = (fenced.spec->interval * fenced.spec->recovery_misses).count_ns();
-  history.predicted_ns = forecast_takeover(drill, spec, store, fenced.disk->costs(), start);
+  if (!home.moves) {
+    const StoreConfiguration& store = spare.conf().store;
+    history.predicted_ns = forecast_takeover(drill, spec, store, fenced.disk->costs(), start);
+    history.sync_flush = store.flush_disk_type == FlushDiskType::sync_flush;
+  }
   // The first failed round, the master's renewal and the shadow's probe each come half an interval
   // late.
-  if (const std::optional<Duration> health = fenced.spec->health)
+  if (const std::optional<Duration> health = fenced.spec->health; health && !home.moves)
     history.handover_ns = (*health + fenced.spec->interval * 3 / 2).count_ns();
-  history.sync_flush = store.flush_disk_type == FlushDiskType::sync_flush;
   fenced.witness.emplace(std::move(history), cluster_.world.timeline(), *fenced.disk,
                          std::array{&home.host, &spare.host});
   place_leases(fenced);
@@ -123,7 +124,7 @@ void FencedDeployment::add_prober(Fenced& fenced, std::size_t node) {
   const std::string name = prober_name(broker.name, host.name());
   fenced.agents[node] = &agent_on(host, start_is_fixed(cluster_.drill) ? spec.start : Duration());
   AgentConfiguration& agent = fenced.agents[node]->configuration;
-  agent.bugs = broker.configuration->store.bugs;
+  agent.bugs = bugs_in(cluster_.drill);
 
   ProberConfiguration its;
   const Drill& drill = cluster_.drill;
@@ -131,15 +132,18 @@ void FencedDeployment::add_prober(Fenced& fenced, std::size_t node) {
   its.rules = fence_rules_of(spec, self, volume_of(drill, spec).target);
   its.rules.bugs = agent.bugs;
   for (std::size_t i = 0; i < drill.name_servers.size(); ++i) {
-    if (is_health_server(drill.name_servers[i], drill.brokers[broker.index]))
+    if (is_health_server(drill.name_servers[i], drill.movable()[broker.index]))
       its.name_servers.push_back(cluster_.name_servers[i]);
   }
   its.place.canary_file = mount_point_of(spec) + "/canary";
   if (spec.probe_area == ProbeLayout::file)
     its.place.pinned_file = mount_point_of(spec) + kPinnedFile;
-  its.broker_port = broker.configuration->listen_port;
-  its.asks_store = broker.configuration->store.behaviour.hardened(
-      BehaviourSwitch::flush_error_advances_position);
+  if (!broker.moves) {
+    its.broker_port = broker.conf().listen_port;
+    its.asks_store =
+        broker.conf().store.behaviour.hardened(BehaviourSwitch::flush_error_advances_position);
+  }
+  CommandNode* const command = broker.moves ? &cluster_.commands.of(broker) : nullptr;
   its.set_watchdog = [&fenced, node](Deadline expiry) {
     fenced.watchdogs[node] = expiry;
     return true;
@@ -152,12 +156,17 @@ void FencedDeployment::add_prober(Fenced& fenced, std::size_t node) {
   fenced.grants[node] = its.volume;
   agent.volumes.push_back({its.secret, its.rules.self, device_of(spec.disk), mount_point_of(spec),
                            broker.name, fenced.disk->reports_acquiring_key()});
-  if (const StoreDisk* const second = store_disk_of(cluster_.drill.brokers[broker.index])) {
+  if (const StoreDisk* const second = store_disk_of(cluster_.drill.movable()[broker.index])) {
     agent.volumes.back().second_device = device_of(second->name);
     agent.volumes.back().second_mount_point = second->mount_point();
     its.place.second_canary_file = second->mount_point() + "/canary";
   }
-  const Program program = [&fenced, &host, its](Context& context) mutable {
+  const Program program = [&fenced, &host, its, command](Context& context) mutable {
+    if (command != nullptr) {
+      its.readiness = [command, &context, window = its.rules.window()](Deadline deadline) {
+        return command->ask(context, std::min(deadline, context.clock.now() + window));
+      };
+    }
     its.place.offset_bytes = fenced.lease_offset;
     std::unique_ptr<BlockDevice> device = fenced.lease_disk->open(host);
     // Hosts do not start in step, and how probes lie to renewals decides when a failure is seen.
@@ -218,10 +227,10 @@ ProcessId FencedDeployment::launch(std::size_t index, std::size_t node) {
   if (counts) make_current(cluster_.nodes, broker);
   broker.incarnations = std::max(broker.incarnations, fenced.brokers[1 - node]->incarnations);
   broker.program = [this, &fenced, &broker, node, counts] {
-    ProgramSpec spec = broker_program(cluster_, broker);
+    ProgramSpec spec = movable_program(cluster_, broker);
     spec.tap = [this, &fenced, &broker, node, counts,
                 record = spec.tap](Observer& next) -> Observer& {
-      if (!counts || &cluster_.nodes.broker(broker.index) != &broker) return next;
+      if (!counts || &cluster_.nodes.movable(broker.index) != &broker) return next;
       return fenced.witness->tap(record(next), node);
     };
     return spec;
@@ -253,7 +262,7 @@ bool FencedDeployment::settled() const {
     if (fenced.making_topics != nullptr && fenced.making_topics->alive()) return false;
     const FenceWitness& witness = *fenced.witness;
     const Node& home = *fenced.brokers[0];
-    const std::size_t node = &cluster_.nodes.broker(home.index) == &home ? 0 : 1;
+    const std::size_t node = &cluster_.nodes.movable(home.index) == &home ? 0 : 1;
     const bool goes_back = node == 1 && fenced.spec->failback && !home.host.destroyed();
     const bool contested = witness.promotes(1 - node) || witness.holds(1 - node);
     return witness.is_master(node) && cluster_.serving(*fenced.brokers[node]) && !contested &&

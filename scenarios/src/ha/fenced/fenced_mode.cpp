@@ -9,6 +9,7 @@
 #include "engine/types/present.hpp"
 #include "faults/plan/catalogue.hpp"
 #include "reports/expect/metrics.hpp"
+#include "scenarios/src/drill/movable.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/ha/fenced/fenced_deployment.hpp"
 #include "scenarios/src/ha/fenced/fenced_section.hpp"
@@ -62,6 +63,15 @@ class FencedMode final : public HaMode {
     broker.fencing = read_fencing(json, broker.host, drill);
     read_store_disk(json, drill, broker);
   }
+  bool moves_programs() const override { return true; }
+  // A program is started, asked and stopped like the `application` of a real node.
+  void complete_program(const JsonAt& json, const BrokerSpec& /*placed*/,
+                        CommandSpec& program) const override {
+    program.signals_all = true;
+    if (json.at("ready").has("run")) return;
+    json.at("ready").report(
+        R"(must be {"run": COMMAND}, because a prober runs that before each renewal of its lease)");
+  }
   void complete(const JsonAt& topology, Drill& drill) const override {
     // Another mode with a section for each broker checks the shared disks itself.
     if (drill.ha == this || drill.ha->section().empty()) complete_fencing(topology, drill);
@@ -103,15 +113,16 @@ class FencedMode final : public HaMode {
 
   std::vector<std::string> assumptions(const Drill& drill) const override {
     std::vector<std::string> lines;
-    for (const BrokerSpec& broker : drill.brokers) {
+    for (const BrokerSpec& broker : drill.movable()) {
       const std::string start = start_is_fixed(drill) ? text_of(present(broker.fencing).start)
                                                       : "the time of the timing profile";
-      lines.push_back(
-          broker.name + ": its program needs " + start +
-          " to start, which adds directly to a takeover; a reservation command takes as "
-          "long as a read, and a cache purge as long as its writes; the drill assigns "
-          "its ports, and its paths are under " +
-          fmt::format("/{}", fmt::join(disks_of(broker), " and /")));
+      if (drill.moving_programs.empty())
+        lines.push_back(
+            broker.name + ": its program needs " + start +
+            " to start, which adds directly to a takeover; a reservation command takes as "
+            "long as a read, and a cache purge as long as its writes; the drill assigns "
+            "its ports, and its paths are under " +
+            fmt::format("/{}", fmt::join(disks_of(broker), " and /")));
       const std::optional<Duration> health = present(broker.fencing).health;
       lines.push_back(
           broker.name +
@@ -122,9 +133,9 @@ class FencedMode final : public HaMode {
                  "and a name server on a third host"));
       if (const FencingSpec& fencing = present(broker.fencing); fencing.watchdog) {
         lines.push_back(fmt::format(
-            "{}: a watchdog expires {} after the latest renewal, and needs {} to kill the broker",
+            "{}: a watchdog expires {} after the latest renewal, and needs {} to kill the {}",
             broker.name, text_of(watchdog_time(fencing.interval, fencing.misses)),
-            text_of(kWatchdogReaction)));
+            text_of(kWatchdogReaction), movable_noun(drill)));
       }
     }
     return lines;
@@ -132,7 +143,7 @@ class FencedMode final : public HaMode {
 
   std::vector<std::string> disk_assumptions(const Drill& drill) const override {
     std::vector<std::string> lines;
-    for (const BrokerSpec& broker : drill.brokers) {
+    for (const BrokerSpec& broker : drill.movable()) {
       if (time_in_doubt(present(broker.fencing)) == Duration()) continue;
       lines.push_back(broker.name +
                       ": its probers assume that no command stays in the disk for more than " +
@@ -142,7 +153,7 @@ class FencedMode final : public HaMode {
   }
 
   void extend(const Drill& drill, faults::Arena& arena) const override {
-    for (const BrokerSpec& broker : drill.brokers)
+    for (const BrokerSpec& broker : drill.movable())
       arena.volumes.push_back(volume_for(drill, broker));
   }
 
@@ -155,7 +166,7 @@ class FencedMode final : public HaMode {
     std::vector<std::string> all(1, "needless_handovers = 0");
     if (suspended.contains(faults::Guarantee::progress)) return all;
     Duration bound;
-    for (const BrokerSpec& broker : drill.brokers) {
+    for (const BrokerSpec& broker : drill.movable()) {
       bound =
           std::max(bound, masterless_bound(drill, broker) + time_in_doubt(present(broker.fencing)));
     }
@@ -166,7 +177,7 @@ class FencedMode final : public HaMode {
   Duration extra_heal_time(const Drill& drill) const override {
     Duration doubt;
     Duration penalty;  // A node that was cut off waits before it asks for a failback.
-    for (const BrokerSpec& broker : drill.brokers) {
+    for (const BrokerSpec& broker : drill.movable()) {
       if (present(broker.fencing).health) penalty = Reachability::kStableUptime;
       doubt = std::max(doubt, time_in_doubt(present(broker.fencing)));
     }

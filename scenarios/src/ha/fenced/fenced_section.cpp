@@ -6,6 +6,7 @@
 #include "engine/fencing/reachability.hpp"
 #include "engine/fencing/watchdog.hpp"
 #include "faults/plan/catalogue.hpp"
+#include "scenarios/src/drill/movable.hpp"
 #include "scenarios/src/drill/references.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/drill/word.hpp"
@@ -41,7 +42,7 @@ bool read_fenced_disk(const JsonAt& json, const std::string& host, const Drill& 
     }
     const SharedDiskSpec& disk = volume_of(drill, fencing);
     if (disk.mounted_by != host || host.empty()) {
-      named.refuse("this disk must be mounted_by the broker's host, " + host,
+      named.refuse("this disk must be mounted_by the " + movable_noun(drill) + "'s host, " + host,
                    {kSharedDisks, kBrokerHosts});
     }
     if (disk.attached_to.size() != 2) {
@@ -65,8 +66,9 @@ void check_volume(const JsonAt& json, const SharedDiskSpec& disk, const Drill& d
   const auto uses = [&disk](const BrokerSpec& broker) {
     return std::ranges::count(disks_of(broker), disk.name) > 0;
   };
-  if (std::ranges::count_if(drill.brokers, uses) != 1)
-    json.report("must be the fencing disk of exactly one broker", {kFencingSections});
+  if (std::ranges::count_if(drill.movable(), uses) != 1)
+    json.report("must be the fencing disk of exactly one " + movable_noun(drill),
+                {kFencingSections, "/programs/*/*"});
   for (const std::string& host : disk.attached_to) {
     const SharedDiskSpec& first = *shared_disk_of(drill, host);
     if (first.disk.mount == disk.disk.mount && first.disk.profile == disk.disk.profile) continue;
@@ -106,7 +108,7 @@ void refuse_unreached_point(const JsonAt& json, const FaultSpec& fault, const Dr
 // A fault on a broker or a prober reaches only the disks of that broker.
 void refuse_foreign_disk(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
   if (fault.parameters.disk.empty()) return;
-  for (const BrokerSpec& broker : drill.brokers) {
+  for (const BrokerSpec& broker : drill.movable()) {
     const std::string& on = fault.on.value;
     if (on != broker.name && !on.starts_with(prober_name(broker.name, ""))) continue;
     if (std::ranges::count(disks_of(broker), fault.parameters.disk) > 0) continue;
@@ -204,14 +206,16 @@ void read_store_disk(const JsonAt& json, const Drill& drill, BrokerSpec& broker)
 }
 
 void complete_fencing(const JsonAt& topology, Drill& drill) {
-  if (drill.brokers.empty() || drill.shared_disks.empty()) return;
-  if (drill.brokers.size() > kBrokersMax) {
-    topology.at("brokers").report("has more than 64 fenced brokers, which is the limit; use fewer");
+  if (drill.movable().empty() || drill.shared_disks.empty()) return;
+  if (drill.movable().size() > kBrokersMax) {
+    movable_at(topology, drill)
+        .report("has more than 64 fenced brokers, which is the limit; use fewer");
   }
-  const std::optional<FencingSpec> first = drill.brokers.front().fencing;
-  for (BrokerSpec& broker : drill.brokers) {
-    const JsonAt json = topology.at("brokers").at(broker.name);
+  const std::optional<FencingSpec> first = drill.movable().front().fencing;
+  for (BrokerSpec& broker : drill.movable()) {
+    const JsonAt json = movable_at(topology, drill).at(broker.name);
     if (!broker.fencing) {
+      if (!drill.moving_programs.empty()) continue;  // Its section has an error.
       const bool attaches = shared_disk_of(drill, broker.host) != nullptr;
       json.report(attaches ? "its host attaches a shared disk; add fencing to the broker"
                            : "with shared disks, every broker needs fencing; add it",
@@ -241,7 +245,8 @@ void complete_fencing(const JsonAt& topology, Drill& drill) {
 void refuse_misplaced_fence_fault(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
   refuse_unreached_point(json, fault, drill);
   if (is_fenced(drill) && entry_of(fault.kind).needs.fixed_host) {
-    json.at("do").refuse("is not supported for fenced brokers; choose another fault");
+    json.at("do").refuse("is not supported for fenced " + movable_noun(drill) +
+                         "s; choose another fault");
   }
   refuse_foreign_disk(json, fault, drill);
   if (entry_of(fault.kind).subject != faults::Subject::volume) return;
@@ -252,7 +257,7 @@ void refuse_misplaced_fence_fault(const JsonAt& json, const FaultSpec& fault, co
   const auto has_file = [](const BrokerSpec& broker) {
     return broker.fencing && broker.fencing->probe_area == ProbeLayout::file;
   };
-  if (fault.kind == FaultKind::fs_defragment && std::ranges::none_of(drill.brokers, has_file)) {
+  if (fault.kind == FaultKind::fs_defragment && std::ranges::none_of(drill.movable(), has_file)) {
     json.at("do").refuse("moves the lease file; set a broker's probe_area to file",
                          {kFencingSections});
   }

@@ -9,7 +9,7 @@
 namespace drydock::scenarios {
 
 inline bool is_fenced(const Drill& drill) {
-  return !drill.brokers.empty() && drill.brokers.front().fencing.has_value();
+  return !drill.movable().empty() && drill.movable().front().fencing.has_value();
 }
 
 inline std::string agent_name(const std::string& host) { return "agent@" + host; }
@@ -49,7 +49,7 @@ inline bool is_health_server(const NameServerSpec& server, const BrokerSpec& bro
 // Returns true if `fencing.start` is the brokers' whole start time, for which their agents wait.
 // Otherwise each seed draws the start from the timing profile, and the new process waits for it.
 inline bool start_is_fixed(const Drill& drill) {
-  return drill.timing.legacy || std::ranges::any_of(drill.brokers, [](const BrokerSpec& broker) {
+  return drill.timing.legacy || std::ranges::any_of(drill.movable(), [](const BrokerSpec& broker) {
            return broker.fencing->start_is_stated;
          });
 }

@@ -17,8 +17,8 @@ std::size_t node_index(const KubernetesSpec& spec, const std::string& host) {
 cloud::Settings kubernetes_settings(const Cluster& cluster) {
   const KubernetesSpec& spec = kubernetes_of(cluster.drill);
   cloud::Settings settings = spec.settings;
-  settings.bugs = cluster.cell.brokers.front().store.bugs;
-  for (const BrokerSpec& broker : cluster.drill.brokers) {
+  settings.bugs = bugs_in(cluster.drill);
+  for (const BrokerSpec& broker : cluster.drill.movable()) {
     cloud::PodSettings& pod = settings.pods.emplace_back(pod_of(broker).settings);
     for (const std::string& host : pod_of(broker).hosts)
       pod.nodes.push_back(node_index(spec, host));
@@ -80,12 +80,12 @@ K8sDeployment::K8sDeployment(Cluster& cluster)
   control_plane_.program = [program] { return ProgramSpec{program}; };
   for (const std::string& host : spec_.nodes)
     kubelets_.emplace_back(model_, kubelets_.size(), cluster.world.host(host));
-  for (std::size_t pod = 0; pod < cluster.drill.brokers.size(); ++pod) add_slots(pod);
+  for (std::size_t pod = 0; pod < cluster.drill.movable().size(); ++pod) add_slots(pod);
 }
 
 void K8sDeployment::add_slots(std::size_t pod) {
-  const PodSpec& spec = pod_of(cluster_.drill.brokers[pod]);
-  Node& first = cluster_.nodes.broker(pod);
+  const PodSpec& spec = pod_of(cluster_.drill.movable()[pod]);
+  Node& first = cluster_.nodes.movable(pod);
   first.supervised = false;
   first.volume = spec.volume;
   for (Kubelet& kubelet : kubelets_) {
@@ -94,7 +94,7 @@ void K8sDeployment::add_slots(std::size_t pod) {
     slot.spec = &spec;
     HostHandle& host = kubelet.node.host;
     if (std::ranges::count(spec.hosts, host.name()) == 0) continue;
-    slot.broker = &host == &first.host ? &first : &cluster_.nodes.add_spare(first, host);
+    slot.broker = &host == &first.host ? &first : &add_spare(cluster_, first, host);
     if (!spec.forwards_sigterm) slot.broker->on_terminate = [&slot] { slot.stop_requested = true; };
   }
   if (!spec.volume.empty()) attach(model_.plane.volume(pod).node, pod);
@@ -144,7 +144,7 @@ void K8sDeployment::start_container(PodSlot& slot) {
   };
   const bool counts =
       slot.spec->is_ephemeral() ? std::ranges::none_of(kubelets_, ran_later_pod) : slot.has_store();
-  if (const Node& listed = cluster_.nodes.broker(slot.pod); &listed != &broker) {
+  if (const Node& listed = cluster_.nodes.movable(slot.pod); &listed != &broker && !broker.moves) {
     broker.role = listed.role;
     broker.master_since = listed.master_since;
     broker.configuration = listed.configuration;
@@ -159,14 +159,14 @@ void K8sDeployment::start_container(PodSlot& slot) {
   slot.container = uid;
   slot.has_files = true;
   slot.stop_requested = broker.start_when_ended = false;
-  broker.program = [this, &broker, counts, epoch = epoch_of_pod(slot)] {
-    ProgramSpec spec = broker_program(cluster_, broker);
-    broker.conf().master_epoch = epoch;
+  broker.program = [this, &broker, counts, epoch = broker.moves ? Epoch() : epoch_of_pod(slot)] {
+    ProgramSpec spec = movable_program(cluster_, broker);
+    if (!broker.moves) broker.conf().master_epoch = epoch;
     if (!counts) spec.tap = nullptr;
     return spec;
   };
   before_start(slot);
-  if (counts)
+  if (counts && !broker.moves)
     starts_.push_back({slot.pod, model_.now().count_ns(), broker.advertised_address(), lost_store});
   fills_.clean_up(slot);
   cluster_.supervisor.launch(broker);
@@ -179,7 +179,8 @@ const char* K8sDeployment::pod_trouble(std::size_t index) const {
   const Kubelet& kubelet = kubelets_[*pod.node];
   const PodSlot& slot = kubelet.slots[index];
   if (!slot.has_store()) return "has no mounted volume";
-  if (slot.container != pod.uid || !cluster_.serving(*slot.broker)) return "has no serving broker";
+  if (slot.container != pod.uid || !cluster_.serving(*slot.broker))
+    return slot.broker->moves ? "has no program that is ready" : "has no serving broker";
   if (slot.stop_requested) return "is being stopped";
   if (control_plane_.host.destroyed()) return nullptr;
   const cloud::ControlPlane::Node& node = model_.plane.node(*pod.node);
@@ -191,7 +192,7 @@ const char* K8sDeployment::pod_trouble(std::size_t index) const {
 }
 
 bool K8sDeployment::is_given_up(const Node& broker) const {
-  const PodSpec& spec = pod_of(cluster_.drill.brokers[broker.index]);
+  const PodSpec& spec = pod_of(cluster_.drill.movable()[broker.index]);
   const auto is_destroyed = [this](const std::string& host) {
     return cluster_.world.host(host).destroyed();
   };
@@ -206,10 +207,10 @@ bool K8sDeployment::is_given_up(const Node& broker) const {
 }
 
 std::string K8sDeployment::why_unsettled() const {
-  for (const Node* const broker : cluster_.nodes.brokers()) {
-    const char* const trouble = pod_trouble(broker->index);
-    if (trouble != nullptr && !is_given_up(*broker))
-      return "the pod of " + broker->name + " " + trouble;
+  for (std::size_t pod = 0; pod < cluster_.drill.movable().size(); ++pod) {
+    const Node& node = cluster_.nodes.movable(pod);
+    const char* const trouble = pod_trouble(pod);
+    if (trouble != nullptr && !is_given_up(node)) return "the pod of " + node.name + " " + trouble;
   }
   return "";
 }
@@ -273,7 +274,7 @@ std::vector<std::int64_t> K8sDeployment::erasures_ns(std::size_t broker) const {
   for (const Start& start : starts_) {
     if (start.pod == broker && start.lost_store) times.push_back(start.time_ns);
   }
-  if (store_has_ended(cluster_.nodes.broker(broker))) times.push_back(model_.now().count_ns());
+  if (store_has_ended(cluster_.nodes.movable(broker))) times.push_back(model_.now().count_ns());
   return times;
 }
 
@@ -304,13 +305,13 @@ void K8sDeployment::record(const PhaseTimes& /*times*/, reports::RunResult& run)
   for (const cloud::ClusterEvent& event : model_.events) {
     events.push_back({event.time.count_ns(), std::string(name_of(event.reason)),
                       spec_.nodes[event.node],
-                      event.pod ? cluster_.drill.brokers[*event.pod].name : ""});
+                      event.pod ? cluster_.drill.movable()[*event.pod].name : ""});
   }
   for (const Node* const broker : cluster_.nodes.brokers()) {
     const std::vector<std::int64_t> times = erasures_ns(broker->index);
     if (times.empty()) continue;
     run.health.troubles.push_back({reports::TroubleKind::store_erased, broker->name,
-                                   pod_of(cluster_.drill.brokers[broker->index]).store_owner(),
+                                   pod_of(cluster_.drill.movable()[broker->index]).store_owner(),
                                    times.front(), std::ssize(times)});
   }
   std::ranges::stable_sort(run.health.troubles, {}, &reports::Trouble::first_ns);

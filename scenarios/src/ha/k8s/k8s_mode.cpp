@@ -18,14 +18,14 @@ namespace {
 constexpr Duration kPodHold = Duration::s(20);
 
 const PodSpec* first_ephemeral_pod(const Drill& drill) {
-  const auto found = std::ranges::find_if(drill.brokers, &PodSpec::is_ephemeral, pod_of);
-  return found == drill.brokers.end() ? nullptr : &pod_of(*found);
+  const auto found = std::ranges::find_if(drill.movable(), &PodSpec::is_ephemeral, pod_of);
+  return found == drill.movable().end() ? nullptr : &pod_of(*found);
 }
 
 // Returns true if a pod that has to move may find its other nodes taken.
 bool pods_compete_for_nodes(const Drill& drill) {
   std::size_t places = 0;
-  for (const BrokerSpec& broker : drill.brokers) places += pod_of(broker).hosts.size();
+  for (const BrokerSpec& broker : drill.movable()) places += pod_of(broker).hosts.size();
   return pods_are_replicated(drill) && places > kubernetes_of(drill).nodes.size();
 }
 
@@ -36,13 +36,20 @@ class K8sMode final : public HaMode {
   std::string_view section() const override { return "pod"; }
   std::string_view topology_section() const override { return "kubernetes"; }
   bool is_platform() const override { return true; }
-  void fill_defaults(Json& topology) const override { add_control_plane_host(topology); }
+  void fill_defaults(Json& topology, Json& movable) const override {
+    add_control_plane_host(topology, movable);
+  }
+  bool moves_programs() const override { return true; }
+  void complete_program(const JsonAt& json, const BrokerSpec& placed,
+                        CommandSpec& program) const override {
+    check_pod_of_program(json.at("pod"), placed, program);
+  }
   void read_section(const JsonAt& json, const Drill& drill, BrokerSpec& broker) const override {
     broker.ha_settings = read_pod(json, broker.host, drill);
   }
   void complete(const JsonAt& topology, Drill& drill) const override {
     // A mode with elections comes earlier in modes.txt, and has already made itself the HA mode.
-    if (drill.ha == this && std::ranges::count(drill.brokers, "slave", &BrokerSpec::role) > 0)
+    if (drill.ha == this && std::ranges::count(drill.movable(), "slave", &BrokerSpec::role) > 0)
       drill.ha = ha_modes().front();
     if (drill.platform == this) return complete_kubernetes(topology, drill);
     if (!topology.has("kubernetes")) return;
@@ -72,7 +79,7 @@ class K8sMode final : public HaMode {
     for (std::size_t i = 0; i < brokers.size(); ++i, port += kPortsApart) {
       brokers[i].listen_port = port;
       brokers[i].ha.listen_port = 0;
-      const PodSpec& pod = pod_of(drill.brokers[i]);
+      const PodSpec& pod = pod_of(drill.movable()[i]);
       if (pod.volume.empty()) continue;
       StoreConfiguration& store = brokers[i].store;
       store.store_path_root.insert(0, pod.mount_point());
@@ -119,11 +126,11 @@ class K8sMode final : public HaMode {
       arena.kubernetes.nodes.push_back({host, kubelet_name(host)});
     arena.kubernetes.control_plane = kControlPlaneName;
     arena.kubernetes.pods_can_move =
-        drill.shared_disks.size() == drill.brokers.size() && !pods_compete_for_nodes(drill) &&
+        drill.shared_disks.size() == drill.movable().size() && !pods_compete_for_nodes(drill) &&
         kubernetes_of(drill).settings.version.has_out_of_service_taint();
     arena.kubernetes.replicated = pods_are_replicated(drill);
     arena.kubernetes.pods_are_pinned = std::ranges::all_of(
-        drill.brokers, [](const BrokerSpec& broker) { return pod_of(broker).hosts.size() == 1; });
+        drill.movable(), [](const BrokerSpec& broker) { return pod_of(broker).hosts.size() == 1; });
     arena.hold = kPodHold;
   }
   std::vector<std::string> damage_without_integrity() const override { return {"foreign_writes"}; }
@@ -131,7 +138,7 @@ class K8sMode final : public HaMode {
   Duration extra_heal_time(const Drill& drill) const override {
     const cloud::Timers& timers = kubernetes_of(drill).settings.timers;
     Duration pods;
-    for (const BrokerSpec& broker : drill.brokers) {
+    for (const BrokerSpec& broker : drill.movable()) {
       const cloud::PodSettings& pod = pod_of(broker).settings;
       pods = std::max(pods, pod.toleration + pod.grace_period);
     }

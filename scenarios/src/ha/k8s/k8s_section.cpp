@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scenarios/src/drill/ha_rules.hpp"
+#include "scenarios/src/drill/movable.hpp"
 #include "scenarios/src/drill/references.hpp"
 #include "scenarios/src/drill/word.hpp"
 
@@ -14,8 +15,10 @@ constexpr int kOldestKubernetes = 20;
 constexpr int kNewestKubernetes = 34;
 constexpr Duration kKubernetesTimeMin = Duration::ms(100);  // The step of the model.
 
-constexpr std::array<Word<cloud::Probe::Kind>, 2> kProbeKinds = {
-    {{"tcp", cloud::Probe::Kind::tcp}, {"send", cloud::Probe::Kind::send}}};
+constexpr std::array<Word<cloud::Probe::Kind>, 3> kProbeKinds = {
+    {{"tcp", cloud::Probe::Kind::tcp},
+     {"send", cloud::Probe::Kind::send},
+     {"exec", cloud::Probe::Kind::exec}}};
 
 constexpr auto kFixedTimers = std::to_array<Word<Duration cloud::Timers::*>>({
     {"lease_renewal", &cloud::Timers::lease_renewal},
@@ -103,10 +106,12 @@ void read_kubernetes(const JsonAt& json, const Drill& drill, KubernetesSpec& spe
   json.with("timers", read_kubernetes_timers, settings.timers);
 }
 
-cloud::Probe read_pod_probe(const JsonAt& json) {
+cloud::Probe read_pod_probe(const JsonAt& json, const Drill& drill) {
   json.allow_only({"kind", "initial_delay", "period", "timeout", "failure_threshold"});
   cloud::Probe probe;
   json.require("kind", probe.kind, one_of(kProbeKinds));
+  if (probe.kind == cloud::Probe::Kind::exec && drill.moving_programs.empty())
+    json.at("kind").report("applies only to the pod of a program; use tcp or send");
   json.read("initial_delay", probe.initial_delay, &JsonAt::duration);
   json.read("period", probe.period, &JsonAt::duration_from, kKubernetesTimeMin);
   json.read("timeout", probe.timeout, &JsonAt::duration_from, kKubernetesTimeMin);
@@ -131,7 +136,8 @@ void read_pod_volume(const JsonAt& json, const Drill& drill, PodSpec& pod) {
                 {"/topology/disks/#"});
   }
   if (std::ranges::count(disk->attached_to, host) == 0) {
-    json.refuse("the broker's host cannot attach this disk; add '" + host + "' to its attached_to",
+    json.refuse("the " + movable_noun(drill) + "'s host cannot attach this disk; add '" + host +
+                    "' to its attached_to",
                 {kSharedDisks, kBrokerHosts});
   }
   pod.volume = disk->name;
@@ -166,8 +172,9 @@ void check_pod_disk(const JsonAt& json, const SharedDiskSpec& disk, const Drill&
     const auto* const pod = std::any_cast<PodSpec>(&broker.ha_settings);
     return pod != nullptr && pod->volume == disk.name;
   };
-  if (std::ranges::count_if(drill.brokers, uses) != 1)
-    json.report("must be the volume of exactly one pod", {kPodSections, kBrokerMembers});
+  if (std::ranges::count_if(drill.movable(), uses) != 1)
+    json.report("must be the volume of exactly one pod",
+                {kPodSections, kBrokerMembers, "/programs/*/*"});
   for (const std::string& host : disk.attached_to) {
     const SharedDiskSpec& first = *shared_disk_of(drill, host);
     if (first.disk.mount == disk.disk.mount && first.disk.profile == disk.disk.profile) continue;
@@ -179,10 +186,9 @@ void check_pod_disk(const JsonAt& json, const SharedDiskSpec& disk, const Drill&
 
 }  // namespace
 
-void add_control_plane_host(Json& topology) {
-  if (!topology.contains("brokers") || topology.contains("/kubernetes/control_plane"_json_pointer))
-    return;
-  for (const Json& broker : topology["brokers"]) {
+void add_control_plane_host(Json& topology, const Json& movable) {
+  if (topology.contains("/kubernetes/control_plane"_json_pointer)) return;
+  for (const Json& broker : movable) {
     if (broker.contains("pod"))
       topology["hosts"].emplace(KubernetesSpec().control_plane_host, Json::object());
   }
@@ -194,34 +200,50 @@ PodSpec read_pod(const JsonAt& json, const std::string& host, const Drill& drill
   PodSpec pod{.hosts = {host}};
   json.read("toleration", pod.settings.toleration, &JsonAt::duration);
   json.read("grace_period", pod.settings.grace_period, &JsonAt::duration);
-  json.read("startup_probe", pod.settings.startup_probe, read_pod_probe);
-  json.read("liveness_probe", pod.settings.liveness_probe, read_pod_probe);
+  json.read("startup_probe", pod.settings.startup_probe, read_pod_probe, drill);
+  json.read("liveness_probe", pod.settings.liveness_probe, read_pod_probe, drill);
   json.read("forwards_sigterm", pod.forwards_sigterm, &JsonAt::boolean);
   read_pod_volume(json.at("volume"), drill, pod);
   json.with("nodes", read_pod_nodes, drill, pod);
   return pod;
 }
 
+void check_pod_of_program(const JsonAt& json, const BrokerSpec& placed,
+                          const CommandSpec& program) {
+  const auto* const pod = std::any_cast<PodSpec>(&placed.ha_settings);
+  if (pod == nullptr) return;
+  if (pod->is_ephemeral())
+    json.at("volume").report(R"(for a program, it must be "local" or the name of a disk)");
+  for (const auto& [key, probe] : {std::pair("startup_probe", pod->settings.startup_probe),
+                                   std::pair("liveness_probe", pod->settings.liveness_probe)}) {
+    if (!probe || (probe->kind == cloud::Probe::Kind::tcp && program.ready_port != 0) ||
+        (probe->kind == cloud::Probe::Kind::exec && !program.ready_command.empty()))
+      continue;
+    json.at(key).at("kind").report(
+        "must be tcp if the program's 'ready' has a port, or exec if that has a command");
+  }
+}
+
 void complete_kubernetes(const JsonAt& topology, Drill& drill) {
   KubernetesSpec spec;
   spec.settings.timers.attach = attach_times(kClouds.front().value);
   topology.with("kubernetes", read_kubernetes, drill, spec);
-  if (drill.name_servers.empty()) {
+  if (drill.name_servers.empty() && drill.moving_programs.empty()) {
     topology.report("clients find a pod through name servers; add /topology/name_servers",
                     {kNameServerNames});
   }
   if (!host_named(drill, kControlPlaneName).empty()) {
     topology.report("'control-plane' is the name of Kubernetes' own process; choose another name");
   }
-  for (const BrokerSpec& broker : drill.brokers)
-    check_pod_broker(topology.at("brokers").at(broker.name), broker);
+  for (const BrokerSpec& broker : drill.movable())
+    check_pod_broker(movable_at(topology, drill).at(broker.name), broker);
   for (const SharedDiskSpec& disk : drill.shared_disks)
     check_pod_disk(topology.at("disks").at(disk.name), disk, drill);
   for (const HostSpec& host : drill.hosts) {
     const auto is_here = [&](const BrokerSpec& each) {
       return drill.platform->runs_on(each, host.name);
     };
-    if (std::ranges::none_of(drill.brokers, is_here)) continue;
+    if (std::ranges::none_of(drill.movable(), is_here)) continue;
     spec.nodes.push_back(host.name);
     drill.fence_programs.push_back({kubelet_name(host.name), host.name});
   }

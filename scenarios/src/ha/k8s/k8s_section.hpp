@@ -46,8 +46,10 @@ inline const KubernetesSpec& kubernetes_of(const Drill& drill) {
 inline bool pods_are_replicated(const Drill& drill) { return drill.ha != drill.platform; }
 
 // Adds the host of the control plane if the topology has pods and names no such host.
-void add_control_plane_host(Json& topology);
+void add_control_plane_host(Json& topology, const Json& movable);
 PodSpec read_pod(const JsonAt& json, const std::string& host, const Drill& drill);
+// Refuses what only the pod of a broker can have.
+void check_pod_of_program(const JsonAt& json, const BrokerSpec& placed, const CommandSpec& program);
 // Reads `kubernetes`, checks the topology, and adds the kubelets and the control plane.
 void complete_kubernetes(const JsonAt& topology, Drill& drill);
 

@@ -53,6 +53,15 @@ Task<bool> probe_with_send(Context& context, Endpoint broker, Duration timeout, 
   co_return outcome.status == SendStatus::acked;
 }
 
+Task<bool> probe_program(Context& context, CommandNode& program, cloud::Probe probe) {
+  if (probe.kind == cloud::Probe::Kind::tcp) {
+    const Endpoint port{program.node.host.address(), program.spec.ready_port};
+    co_return co_await probe_with_tcp(context, port, probe.timeout);
+  }
+  const Result<void> ready = co_await program.ask(context, context.clock.now() + probe.timeout);
+  co_return ready.has_value();
+}
+
 Task<void> remove_ended_store(Context& context, PodSlot& slot) {
   Result<void> removed = co_await remove_store(context.files, *slot.thread, slot.broker->conf());
   slot.has_files = !removed;
@@ -105,7 +114,7 @@ void Kubelet::adopt(Context& context, PodSlot& slot) {
 
 void Kubelet::act(Context& context, PodSlot& slot) {
   using Order = cloud::PodWorker::Order;
-  if (slot.removing || model_.cluster.nodes.broker(slot.pod).held) return;
+  if (slot.removing || model_.cluster.nodes.movable(slot.pod).held) return;
   if (slot.has_files && last_sync_ && slot.store_has_ended(present(slot.worker).uid())) {
     slot.removing = true;
     return context.scope.spawn(remove_ended_store(context, slot));
@@ -175,10 +184,12 @@ Task<void> Kubelet::unmount(PodSlot& slot) {
 }
 
 Task<void> Kubelet::probe(Context& context, PodSlot& slot, cloud::Probe probe, Duration ordered) {
-  const Endpoint broker = slot.broker->endpoint();
-  Task<bool> probing = probe.kind == cloud::Probe::Kind::tcp
-                           ? probe_with_tcp(context, broker, probe.timeout)
-                           : probe_with_send(context, broker, probe.timeout,
+  const Node& server = *slot.broker;
+  Task<bool> probing = server.moves
+                           ? probe_program(context, model_.cluster.commands.of(server), probe)
+                       : probe.kind == cloud::Probe::Kind::tcp
+                           ? probe_with_tcp(context, server.endpoint(), probe.timeout)
+                           : probe_with_send(context, server.endpoint(), probe.timeout,
                                              reports::kFirstProbeKey + model_.probes_sent++);
   const bool passed = co_await std::move(probing);
   present(slot.worker).probe_done(model_.now(), ordered, outcome_of(passed));

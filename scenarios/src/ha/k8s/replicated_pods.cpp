@@ -7,8 +7,7 @@
 namespace drydock::scenarios {
 namespace {
 
-constexpr std::uint32_t kFirstStableAddress = 0x0a600001;  // 10.96.0.1
-constexpr std::uint32_t kFirstPodAddress = 0x0af40001;     // 10.244.0.1
+constexpr std::uint32_t kFirstPodAddress = 0x0af40001;  // 10.244.0.1
 
 void give_stable_address(World& world, Node& broker) {
   const std::uint32_t address = kFirstStableAddress + static_cast<std::uint32_t>(broker.index);

@@ -13,9 +13,9 @@ Task<void> run_file_server(Context& context) {
 }  // namespace
 
 FileService::FileService(Cluster& cluster)
-    : locks(shared_fs_of(cluster.drill).rules, cluster.cell.brokers.front().store.bugs,
+    : locks(shared_fs_of(cluster.drill).rules, bugs_in(cluster.drill),
             [this](std::size_t client) {
-              const SeededBugs& bugs = cluster_.cell.brokers.front().store.bugs;
+              const SeededBugs bugs = bugs_in(cluster_.drill);
               if (spec_.fencing && !bugs.has(SeededBug::expiry_keeps_access))
                 export_->revoke(*clients_[client]);
             }),

@@ -14,6 +14,7 @@ LockClient::LockClient(Cluster& cluster, FileService& service, std::size_t index
       service_(service),
       spec_(shared_fs_of(cluster.drill)),
       control_(cluster.world.shared_storage()->control(broker.host)),
+      bugs_(bugs_in(cluster.drill)),
       index_(index),
       start_broker_(std::move(start_broker)) {
   const Program program = [this](Context& context) { return run(context); };
@@ -69,7 +70,7 @@ void LockClient::renew() {
   if (!due && !locks.must_reconnect(session_)) return;
   if (due) next_renewal_ = now + spec_.renewal;
   if (locks.renew(now, session_)) return;
-  if (!broker.conf().store.bugs.has(SeededBug::lost_lock_ignored)) locked_ = false;
+  if (!bugs_.has(SeededBug::lost_lock_ignored)) locked_ = false;
   if (!locks.in_grace()) session_ = locks.open(now, index_);
 }
 

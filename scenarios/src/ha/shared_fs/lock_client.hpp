@@ -37,6 +37,7 @@ class LockClient {
   FileService& service_;
   const SharedFsSpec& spec_;
   HostControl& control_;
+  SeededBugs bugs_;
   std::size_t index_;
   StartBroker start_broker_;
 

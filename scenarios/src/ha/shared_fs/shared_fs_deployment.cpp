@@ -8,18 +8,17 @@ namespace drydock::scenarios {
 
 SharedFsDeployment::SharedFsDeployment(Cluster& cluster)
     : Wakeup([](Wakeup& wakeup) { static_cast<SharedFsDeployment&>(wakeup).step(); },
-             EventKind::host, cluster.nodes.broker(0).host.number()),
+             EventKind::host, cluster.nodes.movable(0).host.number()),
       cluster_(cluster),
       spec_(shared_fs_of(cluster.drill)),
       disk_(cluster.world.shared_storage()->volume(spec_.disk)),
       service_(cluster) {
-  Node& first = cluster.nodes.broker(0);
+  Node& first = cluster.nodes.movable(0);
   first.supervised = false;
   first.volume = spec_.disk;
   for (const std::string& name : spec_.clients) {
     HostHandle& host = cluster.world.host(name);
-    Node& broker = &host == &first.host ? first : cluster.nodes.add_spare(first, host);
-    host.describe_to(broker.conf().store);
+    Node& broker = &host == &first.host ? first : add_spare(cluster, first, host);
     clients_.emplace_back(cluster, service_, clients_.size(), broker,
                           [this](Node& node) { start_broker(node); });
   }
@@ -41,13 +40,13 @@ void SharedFsDeployment::step() {
 
 // A JVM that is still starting when another host takes over is not the broker whose log counts.
 void SharedFsDeployment::start_broker(Node& broker) {
-  broker.incarnations = cluster_.nodes.broker(0).incarnations;
+  broker.incarnations = cluster_.nodes.movable(0).incarnations;
   make_current(cluster_.nodes, broker);
   starts_.add(broker, service_.now().count_ns());
   broker.program = [this, &broker] {
-    ProgramSpec spec = broker_program(cluster_, broker);
+    ProgramSpec spec = movable_program(cluster_, broker);
     spec.tap = [this, &broker, record = spec.tap](Observer& next) -> Observer& {
-      return &cluster_.nodes.broker(0) == &broker ? record(next) : next;
+      return &cluster_.nodes.movable(0) == &broker ? record(next) : next;
     };
     return spec;
   };
@@ -74,7 +73,7 @@ std::optional<reports::DetailedStage> SharedFsDeployment::current_stage() const 
 
 std::string SharedFsDeployment::why_unsettled() const {
   if (disk_.destroyed()) return "";
-  const Node& broker = cluster_.nodes.broker(0);
+  const Node& broker = cluster_.nodes.movable(0);
   const std::optional<Stage> stage = current_stage();
   if (stage == Stage::lease_expiry) return "the lock of a silent host is never freed";
   if (stage || !cluster_.serving(broker)) return "no host runs a broker that can use the store";

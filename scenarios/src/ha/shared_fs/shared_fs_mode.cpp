@@ -20,7 +20,10 @@ class SharedFsMode final : public HaMode {
   const ClusterRules& cluster_rules() const override { return shared_fs_cluster_rules(); }
   std::string_view name() const override { return "shared-fs"; }
   std::string_view section() const override { return "shared_fs"; }
-  void fill_defaults(Json& topology) const override { fill_shared_fs_defaults(topology); }
+  void fill_defaults(Json& topology, Json& movable) const override {
+    fill_shared_fs_defaults(topology, movable);
+  }
+  bool moves_programs() const override { return true; }
   void read_section(const JsonAt& json, const Drill& drill, BrokerSpec& broker) const override {
     broker.ha_settings = read_shared_fs(json, broker.host, drill);
   }

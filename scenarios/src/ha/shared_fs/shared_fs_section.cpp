@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "faults/plan/catalogue.hpp"
+#include "scenarios/src/drill/movable.hpp"
 #include "scenarios/src/drill/references.hpp"
 #include "scenarios/src/drill/word.hpp"
 #include "scenarios/src/ha/moving_broker.hpp"
@@ -79,7 +80,8 @@ void read_fs_disk(const JsonAt& json, const std::string& host, const Drill& dril
                 {"/topology/disks/#"});
   }
   if (std::ranges::count(disk->attached_to, host) == 0) {
-    json.refuse("the broker's host cannot mount this disk; add '" + host + "' to its attached_to",
+    json.refuse("the " + movable_noun(drill) + "'s host cannot mount this disk; add '" + host +
+                    "' to its attached_to",
                 {kSharedDisks, kBrokerHosts});
   }
   spec.disk = disk->name;
@@ -101,9 +103,8 @@ void read_file_servers(const JsonAt& json, const Drill& drill, SharedFsSpec& spe
 
 }  // namespace
 
-void fill_shared_fs_defaults(Json& topology) {
-  if (!topology.contains("brokers") || !topology["brokers"].is_object()) return;
-  for (Json& broker : topology["brokers"]) {
+void fill_shared_fs_defaults(Json& topology, Json& movable) {
+  for (Json& broker : movable) {
     if (!broker.contains("shared_fs") || !broker["shared_fs"].is_object()) continue;
     Json& section = broker["shared_fs"];
     if (section.emplace("servers", Json(kDefaultFileServers)).second) {
@@ -130,23 +131,25 @@ SharedFsSpec read_shared_fs(const JsonAt& json, const std::string& host, const D
 }
 
 void complete_shared_fs(const JsonAt& topology, Drill& drill) {
-  if (drill.brokers.size() != 1) {
-    return topology.at("brokers").report(
-        "shared_fs supports one broker, whose standby is another host; remove the other brokers");
+  if (drill.movable().size() != 1) {
+    return movable_at(topology, drill)
+        .report(fmt::format(
+            "shared_fs supports one {0}, whose standby is another host; remove the other {0}s",
+            movable_noun(drill)));
   }
-  const BrokerSpec& broker = drill.brokers.front();
+  const BrokerSpec& broker = drill.movable().front();
   const auto* const spec = std::any_cast<SharedFsSpec>(&broker.ha_settings);
   if (spec == nullptr) return;
   if (drill.shared_disks.size() != 1) {
     topology.at("disks").report("shared_fs uses only the disk '" + spec->disk +
                                 "'; remove the others");
   }
-  if (drill.name_servers.empty()) {
+  if (drill.name_servers.empty() && drill.moving_programs.empty()) {
     topology.report("clients find the active host through name servers; add /topology/name_servers",
                     {kNameServerNames});
   }
   if (!broker.jvm.gc_log.empty() || !broker.jvm.perf_data.empty()) {
-    const JsonAt jvm = topology.at("brokers").at(broker.name).at("jvm");
+    const JsonAt jvm = movable_at(topology, drill).at(broker.name).at("jvm");
     jvm.report("the hosts have no disk of their own; remove gc_log and perf_data");
   }
   for (const std::string& host : spec->servers)
@@ -157,7 +160,7 @@ void complete_shared_fs(const JsonAt& topology, Drill& drill) {
 
 void check_shared_fs_fault(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
   if (entry_of(fault.kind).needs.fixed_host || fault.kind == faults::FaultKind::disk_fill)
-    json.at("do").refuse("is not supported for a broker with shared_fs; choose another fault");
+    json.at("do").refuse("is not supported with shared_fs; choose another fault");
   if (!destroys_disk(fault.kind)) return;
   for (const std::string& host : hosts_at_start(drill, fault.on)) {
     if (shared_disk_of(drill, host) != nullptr) continue;

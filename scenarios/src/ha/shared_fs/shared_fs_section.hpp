@@ -32,11 +32,11 @@ struct SharedFsSpec {
 
 // Needs a drill in this mode that was loaded without errors.
 inline const SharedFsSpec& shared_fs_of(const Drill& drill) {
-  return *std::any_cast<SharedFsSpec>(&drill.brokers.front().ha_settings);
+  return *std::any_cast<SharedFsSpec>(&drill.movable().front().ha_settings);
 }
 
 // Adds the file servers' hosts and the disk's profile, unless the topology gives them.
-void fill_shared_fs_defaults(Json& topology);
+void fill_shared_fs_defaults(Json& topology, Json& movable);
 SharedFsSpec read_shared_fs(const JsonAt& json, const std::string& host, const Drill& drill);
 // Checks the topology, and adds the file servers and the lock clients.
 void complete_shared_fs(const JsonAt& topology, Drill& drill);

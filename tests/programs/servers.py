@@ -1,0 +1,198 @@
+"""Drills without brokers: their reports, the roles of servers, and the HA modes that move a program."""
+
+import json
+import re
+import shutil
+import sys
+from pathlib import Path
+
+import shop
+from shop import ALLOW, check_of, doubts_of, run, shell
+
+POWER_LOSS = {"do": "host.power-loss", "on": "db", "for": "1 s"}
+CONNECTS = {"run": ["bash", "-c", "exec 3<>/dev/tcp/localhost/7000"]}
+# It gets no answer from a server that is paused.
+ANSWERS = {"run": ["bash", "-c", "exec 3<>/dev/tcp/localhost/7000; printf list >&3; cat <&3"]}
+SHARED = {"hosts": {"a": {"boot": "5 s"}, "b": {"boot": "5 s"}}, "disks": {"data": {"attached_to": ["a", "b"]}}}
+SECOND = 10**9
+
+
+def key_program(*words, **keys):
+    return {"run": ["python3", "-S", "key_server.py", *words], "files": ["key_server.py"]} | keys
+
+
+def server(syncs="sync", path="/tmp/keys", **keys):
+    return key_program("serve", path, syncs, ready={"port": 7000}) | keys
+
+
+def moving(syncs="sync", **keys):
+    return server(syncs, "/data/keys", host="a", ready=CONNECTS) | keys
+
+
+def drill(session, faults, programs=None, **keys):
+    """Writes drill.json. `faults` is one list, or an object of them."""
+    shutil.copy(Path(__file__).with_name("key_server.py"), session.folder)
+    usual = {
+        "db": server(),
+        "writer": key_program("write", "db", role="client", facts={"acknowledged": r"^acknowledged (\S+)"}),
+        "reader": key_program("read", "db", role="verifier", facts={"stored": r"^(key-\d+)$"}),
+    }
+    scenario = {
+        "topology": {},
+        "programs": usual | (programs or {}),
+        "faults": faults if isinstance(faults, dict) else {"plan": faults},
+        "checks": [{"every": "acknowledged", "in": "stored"}],
+    }
+    (session.folder / "drill.json").write_text(json.dumps(scenario | keys))
+    return "drill.json"
+
+
+def alone(session):
+    def without_rocketmq(name, words, status):
+        done = session.expect(name, words, status)
+        found = re.findall(r"(?i).{0,40}(?:rocketmq|broker|SEND_OK).{0,40}", done.stdout + done.stderr)
+        session.check(name + ", and does not mention RocketMQ", not found, str(found))
+
+    without_rocketmq("a safe server passes", ["run", drill(session, [POWER_LOSS]), ALLOW, "--out", "safe"], 0)
+    unsafe = drill(session, [POWER_LOSS], {"db": server("none")})
+    without_rocketmq("an unsafe one fails", ["run", unsafe, ALLOW, "--verbose", "--out", "unsafe"], 1)
+    for name in ["summary.md", "junit.xml"]:
+        text = (session.folder / "unsafe" / name).read_text()
+        session.check(f"{name} does not mention RocketMQ", not re.search("(?i)rocketmq|broker", text), text)
+    without_rocketmq("compare shows the loss", ["compare", "safe", "unsafe"], 1)
+    without_rocketmq("the run shrinks", ["shrink", "unsafe/repro.json", ALLOW, "--for", "2s", "--out", "small"], 0)
+    without_rocketmq("the smaller run replays", ["replay", "small/repro.json", ALLOW], 1)
+
+    long = POWER_LOSS | {"for": "8 s"}
+    limited = drill(session, [long], expectations=["check.longest_pause <= 5 s"])
+    late = run(session, "an outage can break an expectation", limited, 1)["plan"]
+    fact = next(each for each in late["application"]["facts"] if each["name"] == "acknowledged")
+    session.check("it lasts as long as the fault", 8 * SECOND < fact["longest_gap_ns"] < 10 * SECOND)
+    session.check("nothing else has failed", late["signature"] == "slo/check.longest_pause")
+
+
+def roles(session):
+    def member(script):
+        return shell(script + "; sleep 1000", role_lines={"leader": "^leads", "follower": "^follows"})
+
+    def targets(name, programs, faults, status=0):
+        plan = run(session, name, drill(session, faults, programs), status)["plan"]
+        return [fault["target"] for fault in plan["faults"]], plan
+
+    kill = {"do": "process.kill", "on": "role:leader", "for": "20 s"}
+    late = kill | {"when": "10 s", "for": "1 s"}
+    members = {"one": member("echo leads"), "two": member("echo follows; sleep 10; echo leads")}
+    hit, _ = targets("a fault follows the role", members, [kill, late])
+    session.check("it hits the leader of its time", hit == ["one", "two"], str(hit))
+    hit, _ = targets("an old leader may not know of the new one", members, [late])
+    session.check("the later claim counts", hit == ["two"], str(hit))
+    cut = {"do": "net.partition", "on": "role:leader", "from": "role:follower", "for": "1 s"}
+    resigning = {"one": member("echo leads; echo follows"), "two": member("sleep 1; echo elected")}
+    _, plan = targets("a role that nobody has is no pass", resigning, [late, cut], 4)
+    session.check("the faults have missed", {kind for kind, _ in doubts_of(plan)} == {"fault-missed"})
+    _, plan = targets("one line may not show two roles", {"one": member("echo leads") | {"role_lines": {"leader": "ea", "follower": "ds"}}}, [late], 4)
+    session.check("the run says so", plan["signature"] == "inconclusive/program-failed", plan["signature"])
+
+
+def moved(session, name, section, faults, status=0, syncs="sync", **keys):
+    programs = {"db": moving(syncs, **section)}
+    return run(session, name, drill(session, faults, programs, **({"topology": SHARED} | keys)), status)
+
+
+def check_move(session, plan, stage, least, most):
+    (takeover,) = plan["application"]["takeovers"]
+    stages = takeover["stages_ns"]
+    session.check("the program has moved", (takeover["from"], takeover["to"]) == ("a", "b"), str(takeover))
+    session.check("the takeover counts from the fault", takeover["began_ns"] == plan["faults"][0]["began_ns"])
+    session.check("the stages add up", sum(stages.values()) == takeover["ready_ns"] - takeover["began_ns"])
+    session.check(f"{stage} follows the settings", least * SECOND <= stages.get(stage, 0) <= most * SECOND, str(stages))
+    session.check("every stage is known", "client_retry" not in stages, str(stages))
+
+
+def fenced(session):
+    section = {"fencing": {"disk": "data", "interval": "2 s", "misses": 3}}
+    down = POWER_LOSS | {"for": "12 s"}
+    runs = moved(session, "a server that syncs keeps its keys", section, [down])
+    check_move(session, runs["plan"], "failure_detection", 4, 8)
+    session.check("nothing moves without a fault", runs["no-faults"]["application"]["takeovers"] == [])
+    plan = moved(session, "one that does not sync loses them", section, [down], 1, "none")["plan"]
+    session.check("the check says so", check_of(plan, "every")["failed"] > 0)
+
+    stall = {"do": "process.pause", "on": "db-prober@a", "for": "12 s"}
+    bug = {"bugs": ["no-fence"]}
+    plan = moved(session, "without the reservation, two hosts write", section, [stall], 1, behaviour=bug)["plan"]
+    session.check("the disk has seen it", plan["ownership"]["foreign_writes"] > 0 and plan["fencing"]["dual_writers"] > 0)
+
+    paused = {"do": "process.pause", "on": "db", "for": "20 s"}
+    for ready, moves in [(ANSWERS, 1), (CONNECTS, 0)]:
+        plan = moved(session, "a server is paused", section | {"ready": ready}, [paused])["plan"]
+        session.check(f"its readiness command causes {moves} takeovers", len(plan["application"]["takeovers"]) == moves)
+
+
+def kubernetes(session):
+    lost = [{"do": "host.destroy", "on": "a"}, {"do": "operator.out-of-service", "on": "a", "when": "60 s"}]
+    section = {"pod": {"volume": "data"}}
+    plan = moved(session, "a pod moves with its volume", section, lost, phases={"heal": {"until": "writes-resume", "then": "3 s", "at_most": "300 s"}})["plan"]
+    check_move(session, plan, "failure_detection", 39, 56)
+    plan = moved(session, "without an operator, it stays on its dead node", section, lost[:1], 1)["plan"]
+    session.check("that is a stall, and no loss", plan["signature"] == "liveness/application-stalled")
+    probed = {"ready": ANSWERS, "pod": {"volume": "data", "grace_period": "2 s", "liveness_probe": {"kind": "exec", "period": "3 s"}}}
+    plan = moved(session, "a probe finds a paused server", probed, [{"do": "process.pause", "on": "db", "for": "30 s"}])["plan"]
+    session.check("it starts again on its node", [each["to"] for each in plan["application"]["takeovers"]] == ["a"])
+
+
+def shared_fs(session):
+    section = {"shared_fs": {"disk": "data", "lease": "9 s"}}
+    plan = moved(session, "the lock moves a server", section, [POWER_LOSS | {"for": "20 s"}])["plan"]
+    check_move(session, plan, "lease_expiry", 8, 10)
+    unfenced = {"shared_fs": section["shared_fs"] | {"fencing": False}}
+    stall = {"do": "process.pause", "on": "lock-client@a", "for": "30 s"}
+    unfenced["shared_fs"]["io_renews"] = False
+    writer = key_program("write", "a", role="client", facts={"acknowledged": r"^acknowledged (\S+)"})
+    programs = {"db": moving(**unfenced), "stale": writer | {"facts": {}}}
+    plan = run(session, "without fencing, the old host writes", drill(session, [stall], programs, topology=SHARED), 1)["plan"]
+    session.check("the disk has seen it", plan["ownership"]["foreign_writes"] > 0)
+
+
+def stop_signals(session):
+    script = "trap 'echo got INT; exit' INT; trap 'echo got TERM; exit' TERM; "
+    restart = {"do": "operator.restart", "on": "idle", "for": "1 s"}
+    idle = shell(script + "while :; do sleep 0.2; done", stop_signal="SIGINT")
+    run(session, "a server gets its own signal", drill(session, [restart], {"idle": idle}), 0)
+    session.check("that is SIGINT", [word for _, word in shop.printed(session, "plan", "got")] == ["INT"])
+    child = "trap 'echo got TERM; exit' TERM; while :; do sleep 0.2; done"
+    parent = f"({child}) & python3 -S key_server.py serve /data/keys sync & trap '' TERM; wait"
+    section = {"fencing": {"disk": "data"}, "run": ["bash", "-c", parent]}
+    moved(session, "a fenced script passes no signal on", section, [restart | {"on": "db"}])
+    session.check("its child gets one all the same", len(shop.printed(session, "plan", "got")) == 1)
+
+
+def bad_servers(session):
+    fencing = {"fencing": {"disk": "data"}}
+    beside = key_program("read", "db", role="verifier", host="db", facts={"stored": "(.+)"})
+    for place, programs, keys in [
+        ("/programs/db/ready", {"db": moving(**fencing, ready={"port": 7000})}, {}),
+        ("/programs/db/after", {"db": moving(**fencing, after=[])}, {}),
+        ("/programs/db/fencing/disk", {"db": moving(fencing={"disk": "dta"})}, {}),
+        ("/programs/db/pod/volume", {"db": moving(pod={"volume": "pod"})}, {}),
+        ("/programs/db/pod/liveness_probe/kind", {"db": moving(pod={"volume": "data", "liveness_probe": {"kind": "send"}})}, {}),
+        ("/programs/db/shared_fs", {"db": moving(**fencing, shared_fs={"disk": "data"})}, {}),
+        ("/programs/reader/host", {"db": moving(**fencing), "reader": beside}, {}),
+        ("/programs/db/fencing", {"db": server(**fencing)}, {"topology": {"brokers": {"b": {}}}}),
+        ("/behaviour/bugs/0", {"db": moving(**fencing)}, {"behaviour": {"bugs": ["ack-before-flush"]}}),
+        ("/programs/db/role_lines/producer", {"db": server(role_lines={"producer": "x"})}, {"topology": {}}),
+        ("/programs/db/role_lines/leader", {"db": server(role_lines={"leader": "("})}, {"topology": {}}),
+        ("/programs/db/stop_signal", {"db": server(stop_signal="INT")}, {"topology": {}}),
+    ]:
+        name = drill(session, [POWER_LOSS], programs, **({"topology": SHARED} | keys))
+        session.expect(f"{place} is refused", ["check", name], 2, place + ":")
+    checked = moving(**fencing, ready={"run": ["sh", "-c", "true", "--password=hunter22"]})
+    done = session.expect("a readiness command needs the permission too", ["run", drill(session, [POWER_LOSS], {"db": checked}, topology=SHARED)], 2, "sh -c true")
+    session.check("its secret is not shown", "hunter22" not in done.stderr)
+    never = fencing | {"ready": {"run": ["false"]}}
+    plan = moved(session, "a server that never gets ready gives no answer", never, [POWER_LOSS], 4)["plan"]
+    session.check("the run says so", plan["signature"] == "inconclusive/program-failed", plan["signature"])
+
+
+if __name__ == "__main__":
+    sys.exit(shop.main(alone, roles, fenced, kubernetes, shared_fs, stop_signals, bad_servers))
