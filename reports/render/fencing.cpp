@@ -65,7 +65,8 @@ void add_times(const CellResult& cell, Rows& rows) {
   if (seen.empty()) return;
   rows.push_back(medians(title_of(cell), seen));
   // There is no prediction for the recovery of a user's program.
-  if (sum_of(predicted.front()) > 0) rows.push_back(medians("  predicted", predicted));
+  if (predicted.front()[static_cast<std::size_t>(Stage::recover)] > 0)
+    rows.push_back(medians("  predicted", predicted));
 }
 
 }  // namespace

@@ -618,8 +618,10 @@ Json json_of(const RunResult& run) {
   json["copies"] = copies_json(run.copies);
   if (!run.steps.empty()) json["steps"] = steps_json(run.steps);
   json["causes"] = Json::object();
-  for (const auto& [cause, seen] : harm_causes_of(run))
-    json["causes"][std::string(definition_of(cause).name)] = name_of(seen.onset);
+  if (run.has_sends()) {
+    for (const auto& [cause, seen] : harm_causes_of(run))
+      json["causes"][std::string(definition_of(cause).name)] = name_of(seen.onset);
+  }
   json["findings"] = run.findings;
   for (const Probe probe : run.missing_probes) json["missing_probes"].push_back(name_of(probe));
   for (const GroupReport& group : run.groups) json["groups"].push_back(json_of(group));

@@ -38,7 +38,7 @@ def written_by_script(session):
     session.expect("nor is it in a search", ["explore", "drill.json", ALLOW, "--runs", 1, "--out", "found"], 4, "it holds")
     run(session, "lower demands accept that", drill(session, [KILL], declared, demands="safety-and-progress"), 0)
     for bad in ['{"antithesis_assert": {"hit": tr', line("never", False), line("always", "no"), "[" * 5000]:
-        plan = run(session, "a line that cannot be read is no pass", drill(session, [], reporting(bad)), 4)["plan"]
+        plan = run(session, "a line that cannot be read is no pass", drill(session, [KILL], reporting(bad)), 4)["plan"]
         session.check("the run says so", plan["signature"] == "inconclusive/program-failed")
 
 

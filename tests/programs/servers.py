@@ -21,6 +21,10 @@ def key_program(*words, **keys):
     return {"run": ["python3", "-S", "key_server.py", *words], "files": ["key_server.py"]} | keys
 
 
+# It keeps writing to the first host.
+STALE_WRITER = key_program("write", "a", role="client")
+
+
 def server(syncs="sync", path="/tmp/keys", **keys):
     return key_program("serve", path, syncs, ready={"port": 7000}) | keys
 
@@ -69,6 +73,8 @@ def alone(session):
     fact = next(each for each in late["application"]["facts"] if each["name"] == "acknowledged")
     session.check("it lasts as long as the fault", 8 * SECOND < fact["longest_gap_ns"] < 10 * SECOND)
     session.check("nothing else has failed", late["signature"] == "slo/check.longest_pause")
+    session.check("no cause of a broker is named", late["causes"] == {})
+    session.expect("compare asks for more seeds about it", ["compare", "safe", "out"], 4, "check.longest_pause")
 
 
 def roles(session):
@@ -119,8 +125,9 @@ def fenced(session):
     session.check("the check says so", check_of(plan, "every")["failed"] > 0)
 
     stall = {"do": "process.pause", "on": "db-prober@a", "for": "12 s"}
-    bug = {"bugs": ["no-fence"]}
-    plan = moved(session, "without the reservation, two hosts write", section, [stall], 1, behaviour=bug)["plan"]
+    programs = {"db": moving(**section), "stale": STALE_WRITER}
+    name = drill(session, [stall], programs, topology=SHARED, behaviour={"bugs": ["no-fence"]})
+    plan = run(session, "without the reservation, two hosts write", name, 1)["plan"]
     session.check("the disk has seen it", plan["ownership"]["foreign_writes"] > 0 and plan["fencing"]["dual_writers"] > 0)
 
     paused = {"do": "process.pause", "on": "db", "for": "20 s"}
@@ -145,11 +152,9 @@ def shared_fs(session):
     section = {"shared_fs": {"disk": "data", "lease": "9 s"}}
     plan = moved(session, "the lock moves a server", section, [POWER_LOSS | {"for": "20 s"}])["plan"]
     check_move(session, plan, "lease_expiry", 8, 10)
-    unfenced = {"shared_fs": section["shared_fs"] | {"fencing": False}}
+    unfenced = {"shared_fs": section["shared_fs"] | {"fencing": False, "io_renews": False}}
     stall = {"do": "process.pause", "on": "lock-client@a", "for": "30 s"}
-    unfenced["shared_fs"]["io_renews"] = False
-    writer = key_program("write", "a", role="client", facts={"acknowledged": r"^acknowledged (\S+)"})
-    programs = {"db": moving(**unfenced), "stale": writer | {"facts": {}}}
+    programs = {"db": moving(**unfenced), "stale": STALE_WRITER}
     plan = run(session, "without fencing, the old host writes", drill(session, [stall], programs, topology=SHARED), 1)["plan"]
     session.check("the disk has seen it", plan["ownership"]["foreign_writes"] > 0)
 

@@ -213,7 +213,9 @@ LoadedDrill load_drill(const RunOptions& options, scenarios::ClusterSpec cluster
                           [](const auto& set) { return set.second.empty(); }))
     experiment.facts.notes.put_first(
         reports::NoteKind::notice,
-        "This drill has no faults. Drydock chooses them if you name the file with --conf.");
+        experiment.drill.has_only_programs()
+            ? "This drill has no faults. Add some, or let drydock explore generate them."
+            : "This drill has no faults. Drydock chooses them if you name the file with --conf.");
   if (options.hosts) {
     drill.hosts_file = hosts::prepare_for_hosts(experiment, *options.hosts, options.destroy_data);
   } else if (world.traced) {

@@ -15,6 +15,9 @@
 namespace drydock::compare {
 namespace {
 
+// Without an outage, this is only the pause between two requests of a client.
+constexpr const char* kLongestPause = "check.longest_pause";
+
 std::vector<std::string> damage_names() {
   std::vector<std::string> names;
   for (const reports::Metric metric : reports::damage_metrics()) {
@@ -128,7 +131,7 @@ std::vector<Gate> gates_with_defaults(const std::vector<std::string>& texts) {
     if (std::ranges::count(gates, gate.text, &Gate::text) == 0) gates.push_back(std::move(gate));
   }
   std::vector<std::string> defaults = damage_names();
-  defaults.insert(defaults.end(), {"rto", kGroupOutage, kFailedShare});
+  defaults.insert(defaults.end(), {"rto", kGroupOutage, kFailedShare, kLongestPause});
   for (const std::string& metric : defaults) {
     const auto replaces = [&metric](const Gate& gate) {
       return gate.higher_is_worse &&
@@ -138,8 +141,8 @@ std::vector<Gate> gates_with_defaults(const std::vector<std::string>& texts) {
     gates.push_back(parse_gate(metric + " <= +10%"));
     Gate& gate = gates.back();
     gate.is_default = true;
-    gate.is_secondary = metric == kGroupOutage || metric == kFailedShare;
-    // These two are often 0 in BASE, and then a single failed send would exceed any percentage.
+    gate.is_secondary = metric == kGroupOutage || metric == kFailedShare || metric == kLongestPause;
+    // These are often 0 in BASE, and then a single failed send would exceed any percentage.
     constexpr double kOutageNs = 1e9;
     constexpr double kPercentagePoints = 0.1;
     if (gate.is_secondary) gate.allowance_min = gate.is_time ? kOutageNs : kPercentagePoints;

@@ -29,11 +29,13 @@ std::int64_t timeline_step_ns(std::int64_t run_ns) {
 std::string_view state_of_node(const Cluster& cluster, const Node& node) {
   if (node.kind == NodeKind::command && !node.alive()) {
     if (node.incarnations == 0) return "not started";
-    if (cluster.commands.named(node.name).is_ready() || node.held) return "finished";
+    if (node.held || (!node.moves && cluster.commands.named(node.name).is_ready()))
+      return "finished";
   }
   if (!node.alive() || node.process->ending()) return "down";
   if (!node.process->running()) return "paused";
   if (node.process->terminating()) return "stopping";
+  if (node.moves) return cluster.events.serving_since(node.process->id()) ? "running" : "starting";
   if (node.kind == NodeKind::command) {
     const CommandNode& command = cluster.commands.named(node.name);
     return command.spec.role != CommandRole::server || command.is_ready() ? "running" : "starting";
@@ -86,8 +88,8 @@ class TimelineRecorder {
     for (const auto& machine : run.world().hardware().machines()) watch_host(*machine);
     for (const Node* const node : cluster_.nodes.all()) {
       if (node->kind != NodeKind::producer) watch_node(*node);
+      if (node->kind == NodeKind::broker || node->moves) brokers_.push_back(node);
       if (node->kind != NodeKind::broker) continue;
-      brokers_.push_back(node);
       gauges_.push_back({{"lag", node->name}, [this, node] {
                            return replication_lag(cluster_, cluster_.nodes.broker(node->index));
                          }});
@@ -115,8 +117,9 @@ class TimelineRecorder {
   void sample() {
     end_ns_ = run_.kernel().now();
     const auto step = static_cast<std::size_t>(end_ns_ / step_ns_);
-    // A fenced broker gets a second lane when it moves to its other host.
-    for (const Node* const broker : cluster_.nodes.brokers()) {
+    // A broker or a program gets another lane when it moves to another host.
+    for (std::size_t i = 0; i < cluster_.drill.movable().size(); ++i) {
+      const Node* const broker = &cluster_.nodes.movable(i);
       if (std::ranges::count(brokers_, broker) > 0) continue;
       brokers_.push_back(broker);
       watch_node(*broker);

@@ -66,7 +66,7 @@ void FencedDeployment::add_fencing(Node& home) {
   }
   // The first failed round, the master's renewal and the shadow's probe each come half an interval
   // late.
-  if (const std::optional<Duration> health = fenced.spec->health; health && !home.moves)
+  if (const std::optional<Duration> health = fenced.spec->health)
     history.handover_ns = (*health + fenced.spec->interval * 3 / 2).count_ns();
   fenced.witness.emplace(std::move(history), cluster_.world.timeline(), *fenced.disk,
                          std::array{&home.host, &spare.host});

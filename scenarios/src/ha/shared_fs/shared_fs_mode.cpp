@@ -45,7 +45,8 @@ class SharedFsMode final : public HaMode {
 
   void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers,
                  const IsGiven& /*is_given*/) const override {
-    put_store_under(shared_fs_of(drill).mount_point(), brokers.front().store);
+    for (BrokerConfiguration& broker : brokers)
+      put_store_under(shared_fs_of(drill).mount_point(), broker.store);
   }
   std::vector<std::string> guarantees(const Drill& drill,
                                       const BrokerConfiguration& /*master*/) const override {
