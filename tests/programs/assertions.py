@@ -19,26 +19,48 @@ def line(kind, condition, message="it holds", **keys):
 
 def reporting(first, later=""):
     """Returns a program that reports `first` at its first start, and `later` at the others."""
-    script = 'if ((${incarnation} == 1)); then echo "$1"; else echo "$2"; fi >>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"'
+    script = (
+        'if ((${incarnation} == 1)); then echo "$1"; else echo "$2"; fi >>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"'
+    )
     return {"subject": {"run": ["bash", "-c", script + "; sleep 1000", "-", first, later]}}
 
 
 def states(plan):
-    return {each["message"]: (each["kind"], each["held"], each["broken_ns"] >= 0) for each in plan["application"]["assertions"]}
+    return {
+        each["message"]: (each["kind"], each["held"], each["broken_ns"] >= 0)
+        for each in plan["application"]["assertions"]
+    }
 
 
 def written_by_script(session):
     lose = POWER_LOSS | {"on": "subject"}
-    runs = run(session, "a power loss hides no assertion", drill(session, [lose], reporting(line("always", False), line("always", True))), 1)
+    runs = run(
+        session,
+        "a power loss hides no assertion",
+        drill(session, [lose], reporting(line("always", False), line("always", True))),
+        1,
+    )
     session.check("the first start broke it", runs["plan"]["signature"] == "safety/assertion-it-holds")
     sometimes = reporting(line("sometimes", False), line("sometimes", True))
     run(session, "one run can satisfy an assertion for all", drill(session, [KILL], sometimes), 0)
     declared = reporting(line("reachability", True, hit=False))
     run(session, "an assertion that no run reaches is no pass", drill(session, [KILL], declared), 4)
-    session.expect("nor is it in a search", ["explore", "drill.json", ALLOW, "--runs", 1, "--out", "found"], 4, "it holds")
-    run(session, "lower demands accept that", drill(session, [KILL], declared, demands="safety-and-progress"), 0)
+    session.expect(
+        "nor is it in a search",
+        ["explore", "drill.json", ALLOW, "--runs", 1, "--out", "found"],
+        4,
+        "it holds",
+    )
+    run(
+        session,
+        "lower demands accept that",
+        drill(session, [KILL], declared, demands="safety-and-progress"),
+        0,
+    )
     for bad in ['{"antithesis_assert": {"hit": tr', line("never", False), line("always", "no"), "[" * 5000]:
-        plan = run(session, "a line that cannot be read is no pass", drill(session, [KILL], reporting(bad)), 4)["plan"]
+        plan = run(
+            session, "a line that cannot be read is no pass", drill(session, [KILL], reporting(bad)), 4
+        )["plan"]
         session.check("the run says so", plan["signature"] == "inconclusive/program-failed")
 
 
@@ -52,11 +74,21 @@ def go_sdk(session):
             programs = {"subject": {"run": [f"./subject-{cgo}", broken]}}
             return run(session, f"{name}, with CGO_ENABLED={cgo}", drill(session, faults, programs), status)
 
-        expected = {"it starts": ("reachable", True, False), "it starts again": ("sometimes", True, False), "its state is new": ("always", True, False)}
-        session.check("all three are read", states(outcome("the assertions hold", "none", [KILL], 0)["plan"]) == expected)
+        expected = {
+            "it starts": ("reachable", True, False),
+            "it starts again": ("sometimes", True, False),
+            "its state is new": ("always", True, False),
+        }
+        session.check(
+            "all three are read",
+            states(outcome("the assertions hold", "none", [KILL], 0)["plan"]) == expected,
+        )
         runs = outcome("Always fails", "always", [KILL], 1)
         (broken,) = (each for each in runs["plan"]["application"]["assertions"] if each["broken_ns"] >= 0)
-        session.check("the result has its place and details", "main.go:" in broken["location"] and json.loads(broken["details"]) == {"restarted": True})
+        session.check(
+            "the result has its place and details",
+            "main.go:" in broken["location"] and json.loads(broken["details"]) == {"restarted": True},
+        )
         session.check("the run without faults passes", runs["no-faults"]["verdict"] == "pass")
         plan = outcome("Unreachable fails", "unreachable", [KILL], 1)["plan"]
         session.check("it names the failure", plan["signature"] == "safety/assertion-it-finds-an-old-state")

@@ -25,6 +25,7 @@ program_tests = {
   'messages.py': ['kinds_of_sends', 'without_patterns', 'idle_consumers', 'several_producers',
     'stages', 'neighbours', 'copies', 'two_consumers', 'pipelines', 'aims'],
   'searches.py': ['search'],
+  'server_examples.py': ['redis', 'postgresql', 'etcd', 'kafka', 'fenced_postgresql', 'real_disk'],
   'servers.py': ['alone', 'roles', 'fenced', 'kubernetes', 'shared_fs', 'stop_signals', 'bad_servers'],
   'services.py': ['spring_on_model', 'spring_on_jars', 'spring_with_postgres', 'go_client', 'go_consumers',
     'mqadmin'],
@@ -33,13 +34,14 @@ program_tests = {
 }
 costly_program_tests = {'java_clients': 'full', 'correct_service': 'full', 'usual_mistakes': 'long',
   'branches_of_model': 'full', 'cold_starts': 'full', 'no_leftovers': 'full',
-  'cold_replays': 'full', 'go_sdk': 'full'}
+  'cold_replays': 'full', 'go_sdk': 'full', 'postgresql': 'full', 'etcd': 'full', 'kafka': 'long',
+  'fenced_postgresql': 'full', 'real_disk': 'full'}
 foreach file, parts : program_tests
   foreach part : parts
     test('programs-' + part, python3, args: [files(file), part],
       env: ['DRYDOCK=' + drydock_exe.full_path(), 'LEDGER_DRIVER=' + ledger_driver.full_path(),
-        'SNAPSHOT_SUBJECT=' + snapshot_subject.full_path()],
-      depends: [drydock_exe, ledger_driver, snapshot_subject], protocol: 'tap', timeout: part in costly_program_tests ? 10000 : 3000,
+        'SNAPSHOT_SUBJECT=' + snapshot_subject.full_path(), 'DISK_HOLDER=' + disk_holder.full_path()],
+      depends: [drydock_exe, ledger_driver, snapshot_subject, disk_holder], protocol: 'tap', timeout: part in costly_program_tests ? 10000 : 3000,
       suite: ['interop', file == 'services.py' ? 'full' : costly_program_tests.get(part, [])])
   endforeach
 endforeach

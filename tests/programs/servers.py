@@ -13,7 +13,10 @@ POWER_LOSS = {"do": "host.power-loss", "on": "db", "for": "1 s"}
 CONNECTS = {"run": ["bash", "-c", "exec 3<>/dev/tcp/localhost/7000"]}
 # It gets no answer from a server that is paused.
 ANSWERS = {"run": ["bash", "-c", "exec 3<>/dev/tcp/localhost/7000; printf list >&3; cat <&3"]}
-SHARED = {"hosts": {"a": {"boot": "5 s"}, "b": {"boot": "5 s"}}, "disks": {"data": {"attached_to": ["a", "b"]}}}
+SHARED = {
+    "hosts": {"a": {"boot": "5 s"}, "b": {"boot": "5 s"}},
+    "disks": {"data": {"attached_to": ["a", "b"]}},
+}
 SECOND = 10**9
 
 
@@ -64,7 +67,9 @@ def alone(session):
         text = (session.folder / "unsafe" / name).read_text()
         session.check(f"{name} does not mention RocketMQ", not re.search("(?i)rocketmq|broker", text), text)
     without_rocketmq("compare shows the loss", ["compare", "safe", "unsafe"], 1)
-    without_rocketmq("the run shrinks", ["shrink", "unsafe/repro.json", ALLOW, "--for", "2s", "--out", "small"], 0)
+    without_rocketmq(
+        "the run shrinks", ["shrink", "unsafe/repro.json", ALLOW, "--for", "2s", "--out", "small"], 0
+    )
     without_rocketmq("the smaller run replays", ["replay", "small/repro.json", ALLOW], 1)
 
     long = POWER_LOSS | {"for": "8 s"}
@@ -74,7 +79,9 @@ def alone(session):
     session.check("it lasts as long as the fault", 8 * SECOND < fact["longest_gap_ns"] < 10 * SECOND)
     session.check("nothing else has failed", late["signature"] == "slo/check.longest_pause")
     session.check("no cause of a broker is named", late["causes"] == {})
-    session.expect("compare asks for more seeds about it", ["compare", "safe", "out"], 4, "check.longest_pause")
+    session.expect(
+        "compare asks for more seeds about it", ["compare", "safe", "out"], 4, "check.longest_pause"
+    )
 
 
 def roles(session):
@@ -96,7 +103,12 @@ def roles(session):
     resigning = {"one": member("echo leads; echo follows"), "two": member("sleep 1; echo elected")}
     _, plan = targets("a role that nobody has is no pass", resigning, [late, cut], 4)
     session.check("the faults have missed", {kind for kind, _ in doubts_of(plan)} == {"fault-missed"})
-    _, plan = targets("one line may not show two roles", {"one": member("echo leads") | {"role_lines": {"leader": "ea", "follower": "ds"}}}, [late], 4)
+    _, plan = targets(
+        "one line may not show two roles",
+        {"one": member("echo leads") | {"role_lines": {"leader": "ea", "follower": "ds"}}},
+        [late],
+        4,
+    )
     session.check("the run says so", plan["signature"] == "inconclusive/program-failed", plan["signature"])
 
 
@@ -111,7 +123,9 @@ def check_move(session, plan, stage, least, most):
     session.check("the program has moved", (takeover["from"], takeover["to"]) == ("a", "b"), str(takeover))
     session.check("the takeover counts from the fault", takeover["began_ns"] == plan["faults"][0]["began_ns"])
     session.check("the stages add up", sum(stages.values()) == takeover["ready_ns"] - takeover["began_ns"])
-    session.check(f"{stage} follows the settings", least * SECOND <= stages.get(stage, 0) <= most * SECOND, str(stages))
+    session.check(
+        f"{stage} follows the settings", least * SECOND <= stages.get(stage, 0) <= most * SECOND, str(stages)
+    )
     session.check("every stage is known", "client_retry" not in stages, str(stages))
 
 
@@ -125,27 +139,50 @@ def fenced(session):
     session.check("the check says so", check_of(plan, "every")["failed"] > 0)
 
     stall = {"do": "process.pause", "on": "db-prober@a", "for": "12 s"}
-    programs = {"db": moving(**section), "stale": STALE_WRITER}
-    name = drill(session, [stall], programs, topology=SHARED, behaviour={"bugs": ["no-fence"]})
-    plan = run(session, "without the reservation, two hosts write", name, 1)["plan"]
-    session.check("the disk has seen it", plan["ownership"]["foreign_writes"] > 0 and plan["fencing"]["dual_writers"] > 0)
+    bug = {"bugs": ["no-fence"]}
+    plan = moved(session, "without the reservation, two hosts can write", section, [stall], 1, behaviour=bug)[
+        "plan"
+    ]
+    check_move(session, plan, "failure_detection", 4, 8)
+    session.check("the result says so", plan["fencing"]["dual_writers"] > 0)
+    warm = [{"do": "cache.scan", "on": "b"}, down | {"when": "3 s"}]
+    bug = {"bugs": ["no-first-purge", "no-second-purge"]}
+    plan = moved(
+        session, "without the purges, the new host reads its old cache", section, warm, 1, behaviour=bug
+    )["plan"]
+    session.check("the disk has seen it", plan["ownership"]["stale_reads"] > 0)
 
     paused = {"do": "process.pause", "on": "db", "for": "20 s"}
     for ready, moves in [(ANSWERS, 1), (CONNECTS, 0)]:
         plan = moved(session, "a server is paused", section | {"ready": ready}, [paused])["plan"]
-        session.check(f"its readiness command causes {moves} takeovers", len(plan["application"]["takeovers"]) == moves)
+        session.check(
+            f"its readiness command causes {moves} takeovers", len(plan["application"]["takeovers"]) == moves
+        )
 
 
 def kubernetes(session):
     lost = [{"do": "host.destroy", "on": "a"}, {"do": "operator.out-of-service", "on": "a", "when": "60 s"}]
     section = {"pod": {"volume": "data"}}
-    plan = moved(session, "a pod moves with its volume", section, lost, phases={"heal": {"until": "writes-resume", "then": "3 s", "at_most": "300 s"}})["plan"]
+    plan = moved(
+        session,
+        "a pod moves with its volume",
+        section,
+        lost,
+        phases={"heal": {"until": "writes-resume", "then": "3 s", "at_most": "300 s"}},
+    )["plan"]
     check_move(session, plan, "failure_detection", 39, 56)
     plan = moved(session, "without an operator, it stays on its dead node", section, lost[:1], 1)["plan"]
     session.check("that is a stall, and no loss", plan["signature"] == "liveness/application-stalled")
-    probed = {"ready": ANSWERS, "pod": {"volume": "data", "grace_period": "2 s", "liveness_probe": {"kind": "exec", "period": "3 s"}}}
-    plan = moved(session, "a probe finds a paused server", probed, [{"do": "process.pause", "on": "db", "for": "30 s"}])["plan"]
-    session.check("it starts again on its node", [each["to"] for each in plan["application"]["takeovers"]] == ["a"])
+    probed = {
+        "ready": ANSWERS,
+        "pod": {"volume": "data", "grace_period": "2 s", "liveness_probe": {"kind": "exec", "period": "3 s"}},
+    }
+    plan = moved(
+        session, "a probe finds a paused server", probed, [{"do": "process.pause", "on": "db", "for": "30 s"}]
+    )["plan"]
+    session.check(
+        "it starts again on its node", [each["to"] for each in plan["application"]["takeovers"]] == ["a"]
+    )
 
 
 def shared_fs(session):
@@ -155,7 +192,9 @@ def shared_fs(session):
     unfenced = {"shared_fs": section["shared_fs"] | {"fencing": False, "io_renews": False}}
     stall = {"do": "process.pause", "on": "lock-client@a", "for": "30 s"}
     programs = {"db": moving(**unfenced), "stale": STALE_WRITER}
-    plan = run(session, "without fencing, the old host writes", drill(session, [stall], programs, topology=SHARED), 1)["plan"]
+    plan = run(
+        session, "without fencing, the old host writes", drill(session, [stall], programs, topology=SHARED), 1
+    )["plan"]
     session.check("the disk has seen it", plan["ownership"]["foreign_writes"] > 0)
 
 
@@ -180,7 +219,11 @@ def bad_servers(session):
         ("/programs/db/after", {"db": moving(**fencing, after=[])}, {}),
         ("/programs/db/fencing/disk", {"db": moving(fencing={"disk": "dta"})}, {}),
         ("/programs/db/pod/volume", {"db": moving(pod={"volume": "pod"})}, {}),
-        ("/programs/db/pod/liveness_probe/kind", {"db": moving(pod={"volume": "data", "liveness_probe": {"kind": "send"}})}, {}),
+        (
+            "/programs/db/pod/liveness_probe/kind",
+            {"db": moving(pod={"volume": "data", "liveness_probe": {"kind": "send"}})},
+            {},
+        ),
         ("/programs/db/shared_fs", {"db": moving(**fencing, shared_fs={"disk": "data"})}, {}),
         ("/programs/reader/host", {"db": moving(**fencing), "reader": beside}, {}),
         ("/programs/db/fencing", {"db": server(**fencing)}, {"topology": {"brokers": {"b": {}}}}),
@@ -192,7 +235,12 @@ def bad_servers(session):
         name = drill(session, [POWER_LOSS], programs, **({"topology": SHARED} | keys))
         session.expect(f"{place} is refused", ["check", name], 2, place + ":")
     checked = moving(**fencing, ready={"run": ["sh", "-c", "true", "--password=hunter22"]})
-    done = session.expect("a readiness command needs the permission too", ["run", drill(session, [POWER_LOSS], {"db": checked}, topology=SHARED)], 2, "sh -c true")
+    done = session.expect(
+        "a readiness command needs the permission too",
+        ["run", drill(session, [POWER_LOSS], {"db": checked}, topology=SHARED)],
+        2,
+        "sh -c true",
+    )
     session.check("its secret is not shown", "hunter22" not in done.stderr)
     never = fencing | {"ready": {"run": ["false"]}}
     plan = moved(session, "a server that never gets ready gives no answer", never, [POWER_LOSS], 4)["plan"]

@@ -1,21 +1,41 @@
 #include "scenarios/src/run/program_takeovers.hpp"
 
+#include "reports/fencing/takeovers.hpp"
+
 namespace drydock::scenarios {
 namespace {
 
-// Returns when the last fault began that hit the old incarnation or its host while it ran. Without
-// such a fault, the takeover counts from the end of that incarnation.
-std::int64_t begin_of_takeover(const std::vector<reports::FaultFact>& faults,
-                               const std::string& program, const reports::BrokerLife& old,
-                               const reports::BrokerLife& next) {
+// Returns true if the fault hit that host, one of its processes, or its links.
+bool concerns_host(const Cluster& cluster, const reports::FaultFact& fault,
+                   const std::string& program, const std::string& host) {
+  reports::FaultFact sides{.target = fault.target};
+  constexpr std::string_view kBetween = " from ";
+  if (const std::size_t at = sides.target.find(kBetween); at != std::string::npos)
+    sides.target.replace(at, kBetween.size(), ", ");
+  return sides.hits(program) || sides.hits(host) ||
+         std::ranges::any_of(cluster.nodes.of(NodeKind::companion), [&](const Node* node) {
+           return node->host.name() == host && sides.hits(node->name);
+         });
+}
+
+// The leases show which fault has caused a fenced takeover. In the other modes, it is the last one
+// that concerned the old host. Without such a fault, the old process has ended by itself.
+std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult& run,
+                               const reports::BrokerLife& old, const reports::BrokerLife& next) {
+  const std::string& program = cluster.drill.moving_programs.at(next.broker).name;
   const std::int64_t end_ns =
       old.exited_ns < 0 ? next.started_ns : std::min(old.exited_ns, next.started_ns);
+  if (run.fencing) {
+    for (const reports::FencedTakeover& each : run.fencing->takeovers) {
+      if (each.broker == program &&
+          each.began_ns + reports::sum_of(each.stages_ns) == next.serving_ns)
+        return std::min(each.began_ns, end_ns);
+    }
+  }
   std::int64_t began_ns = -1;
-  for (const reports::FaultFact& fault : faults) {
-    const reports::FaultFact near_side{.target =
-                                           fault.target.substr(0, fault.target.find(" from "))};
-    if (fault.breaks && fault.began_ns >= 0 && fault.began_ns <= end_ns &&
-        (near_side.hits(program) || near_side.hits(old.host)))
+  for (const reports::FaultFact& fault : run.faults) {
+    if (fault.breaks && fault.began_ns <= end_ns &&
+        concerns_host(cluster, fault, program, old.host))
       began_ns = std::max(began_ns, fault.began_ns);
   }
   return began_ns < 0 ? end_ns : std::max(began_ns, old.serving_ns);
@@ -33,7 +53,7 @@ std::vector<reports::ProgramTakeover> takeovers_of_programs(const Cluster& clust
     const reports::BrokerLife* const old = std::exchange(served[life.broker], &life);
     if (old == nullptr) continue;
     const std::string& name = cluster.drill.moving_programs.at(life.broker).name;
-    const std::int64_t began_ns = begin_of_takeover(run.faults, name, *old, life);
+    const std::int64_t began_ns = begin_of_takeover(cluster, run, *old, life);
     if (began_ns >= until_ns) continue;
     const reports::StageTimeline timeline =
         cluster.deployment->failover_timeline(run, began_ns, life.serving_ns);
