@@ -39,6 +39,9 @@ def drills(session):
     examples = [(folder / name).read_text() for name in ("programs.json", "drill.json")]
     shown = blocks("docs/guide/application.md", "json")
     session.check("the guide shows the application's files", shown == examples)
+    (shown,) = blocks("docs/guide/other-servers.md", "json")
+    example = (ROOT / "docs/examples/servers/redis/drill.json").read_text()
+    session.check("the guide shows the drill of Redis", example.endswith(shown))
 
 
 def fragments(session):
