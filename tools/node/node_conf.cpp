@@ -19,6 +19,8 @@ using scenarios::Json;
 using scenarios::JsonAt;
 using scenarios::kStopSignals;
 
+static_assert(kStopSignals[4].value == SIGUSR1, "This processor has other numbers of signals.");
+
 // The cluster field of every reservation key: "DD". A disk belongs to one pair of nodes.
 constexpr std::uint16_t kKeyCluster = 0x4444;
 constexpr std::size_t kVolumesMax = 8;       // The agent looks every disk up before each step.

@@ -93,6 +93,13 @@ class Deployment {
                                                    std::int64_t /*served_ns*/) const {
     return {};
   }
+  // Returns when the failover began that has made this broker or program serve at `serving_ns`, if
+  // the mode knows its cause. Called after `record`.
+  virtual std::optional<std::int64_t> failover_began_ns(const reports::RunResult& /*run*/,
+                                                        const std::string& /*name*/,
+                                                        std::int64_t /*serving_ns*/) const {
+    return std::nullopt;
+  }
   // Runs the mode's own checkers on a result that has its losses.
   virtual void check(reports::RunResult& /*run*/) const {}
 };

@@ -1,7 +1,5 @@
 #include "scenarios/src/run/program_takeovers.hpp"
 
-#include "reports/fencing/takeovers.hpp"
-
 namespace drydock::scenarios {
 namespace {
 
@@ -18,20 +16,15 @@ bool concerns_host(const Cluster& cluster, const reports::FaultFact& fault,
          });
 }
 
-// The leases show which fault has caused a fenced takeover. In the other modes, it is the last one
+// Unless the mode knows the cause, a takeover begins with the last fault
 // that concerned the old host. Without such a fault, the old process has ended by itself.
 std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult& run,
                                const reports::BrokerLife& old, const reports::BrokerLife& next) {
   const std::string& program = cluster.drill.moving_programs.at(next.broker).name;
   const std::int64_t end_ns =
       old.exited_ns < 0 ? next.started_ns : std::min(old.exited_ns, next.started_ns);
-  if (run.fencing) {
-    for (const reports::FencedTakeover& each : run.fencing->takeovers) {
-      if (each.broker == program &&
-          each.began_ns + reports::sum_of(each.stages_ns) == next.serving_ns)
-        return std::min(each.began_ns, end_ns);
-    }
-  }
+  if (const auto known_ns = cluster.deployment->failover_began_ns(run, program, next.serving_ns))
+    return std::min(*known_ns, end_ns);
   std::int64_t began_ns = -1;
   for (const reports::FaultFact& fault : run.faults) {
     if (fault.breaks && fault.began_ns <= end_ns &&

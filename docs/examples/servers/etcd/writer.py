@@ -1,4 +1,4 @@
-"""Writes up to five new keys a second to the members of etcd in turn, and prints those that are acknowledged."""
+"""Writes up to five new keys a second to the members of etcd in turn, and prints the acknowledged ones."""
 
 import base64
 import http.client

@@ -11,6 +11,6 @@ for number in itertools.count(1):
             connection.sendall(f"SET {key} value\r\n".encode())
             answer = connection.makefile().readline().strip()
     except OSError as error:
-        answer = error
+        answer = str(error)
     print(f"acknowledged {key}" if answer == "+OK" else f"failed {key}: {answer}")
     time.sleep(0.1)

@@ -77,6 +77,16 @@ void FencedDeployment::refine_stages(const reports::RunResult& run, std::int64_t
   reports::put_stage_ends(*run.fencing, fault_ns, served_ns, ends);
 }
 
+std::optional<std::int64_t> FencedDeployment::failover_began_ns(const reports::RunResult& run,
+                                                                const std::string& name,
+                                                                std::int64_t serving_ns) const {
+  for (const reports::FencedTakeover& each : run.fencing->takeovers) {
+    if (each.broker == name && each.began_ns + reports::sum_of(each.stages_ns) == serving_ns)
+      return each.began_ns;
+  }
+  return std::nullopt;
+}
+
 reports::StageTimeline FencedDeployment::failover_timeline(const reports::RunResult& run,
                                                            std::int64_t fault_ns,
                                                            std::int64_t served_ns) const {

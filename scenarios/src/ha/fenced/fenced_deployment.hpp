@@ -37,6 +37,9 @@ class FencedDeployment final : public Deployment {
                      reports::StageTimes& ends) const override;
   reports::StageTimeline failover_timeline(const reports::RunResult& run, std::int64_t fault_ns,
                                            std::int64_t served_ns) const override;
+  std::optional<std::int64_t> failover_began_ns(const reports::RunResult& run,
+                                                const std::string& name,
+                                                std::int64_t serving_ns) const override;
   void check(reports::RunResult& run) const override;
 
  private:
