@@ -15,6 +15,8 @@ constexpr std::array kProgramFaultKinds = {
 constexpr std::array kPeerFaultKinds = {FaultKind::host_power_loss, FaultKind::host_power_loss,
                                         FaultKind::net_partition, FaultKind::net_partition,
                                         FaultKind::process_kill};
+constexpr std::array kMovingFaultKinds = {FaultKind::host_power_loss, FaultKind::host_power_loss,
+                                          FaultKind::net_partition, FaultKind::disk_hang};
 
 template <class List>
 const auto& one_of(const List& list, RandomStream& random) {
@@ -67,7 +69,12 @@ void add_faults_of_peers(const ProgramArena& arena, Fault fault, RandomStream& r
 Plan draw_program_faults(const ProgramArena& arena, RandomStream& random) {
   Plan plan;
   for (std::int64_t left = random.between(1, kProgramFaultsMax); left > 0; --left) {
-    const Fault fault = draw_program_fault(arena, random);
+    Fault fault = draw_program_fault(arena, random);
+    if (!arena.moving.empty() && plan.faults.empty() && random.chance(1, 2)) {
+      fault.kind = one_of(kMovingFaultKinds, random);
+      fault.on = {Selector::By::name, one_of(arena.moving, random)};
+      fault.lasts = arena.time_to_move + Duration::s(random.between(1, 10));
+    }
     if (arena.peers.size() > 1 && random.chance(1, 3)) {
       add_faults_of_peers(arena, fault, random, plan);
     } else {

@@ -14,6 +14,9 @@ struct ProgramArena {
   std::vector<std::string> roles = {};  // Those that programs show with a line.
   // The servers that may replicate between each other, in a drill without brokers.
   std::vector<std::string> peers = {};
+  // An HA mode moves these to another host if a fault lasts for `time_to_move`.
+  std::vector<std::string> moving = {};
+  Duration time_to_move = {};
 };
 
 // A fault with a time begins within this span.

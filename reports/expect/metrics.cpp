@@ -116,6 +116,10 @@ MetricValue lost_without_ghost_acks(const RunResult& run, const Expectation&) {
 }
 
 MetricValue count_takeovers(const RunResult& run, const Expectation&) {
+  if (run.application && run.application->takeovers) {
+    return std::ranges::count_if(*run.application->takeovers,
+                                 [](const ProgramTakeover& each) { return each.from != each.to; });
+  }
   if (!run.fencing) return std::nullopt;
   return std::ssize(run.fencing->takeovers);
 }
@@ -922,7 +926,8 @@ constexpr MetricDef kFencedBrokers[] = {
     {.metric = Metric::takeovers,
      .source = sources::kBrokerProcesses,
      .name = "takeovers",
-     .description = "Times that a broker resumed service on either host, including failbacks.",
+     .description = "Times that a broker resumed service on either host, including failbacks. For "
+                    "a program in any mode, its moves to another host.",
      .value = count_takeovers,
      .needs = kFencing,
      .probe = Probe::engine_events},

@@ -25,8 +25,9 @@ std::string location_of(const json& assertion) {
   if (!location.is_object()) return "";
   const json file = location.value("file", json());
   const json line = location.value("begin_line", json());
-  if (!file.is_string() || file.get_ref<const std::string&>().empty()) return "";
-  return file.get<std::string>() + (line.is_number() ? ":" + line.dump() : "");
+  // An SDK that does not know the location reports the line 0.
+  if (!file.is_string() || !line.is_number() || line == 0) return "";
+  return file.get<std::string>() + ":" + line.dump();
 }
 
 std::string details_of(const json& assertion) {
@@ -43,7 +44,8 @@ bool take_parsed(const json& assertion, const std::string& program, std::int64_t
                         .message = assertion.at("message"),
                         .location = location_of(assertion),
                         .must_be_reached = assertion.at("must_hit")};
-  bool holds = assertion.at("condition");
+  const json& condition = assertion.at("condition");  // Python's SDK passes any value on.
+  bool holds = condition.is_number() ? condition != 0 : condition.get<bool>();
   if (found.kind == "reachability") {
     found.kind = found.must_be_reached ? "reachable" : "unreachable";
     holds = found.must_be_reached;

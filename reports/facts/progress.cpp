@@ -68,6 +68,11 @@ void judge_progress(const std::string& name, const Fact& fact, const FaultSpan& 
   }
 }
 
+bool is_silent(const Fact& fact, std::int64_t calm_ns, std::int64_t now_ns) {
+  return fact.keys() > 0 &&
+         now_ns - fact.last_new_ns() > kLateLineNs + 2 * longest_gap(fact, 0, calm_ns);
+}
+
 std::optional<Doubt> doubt_of_late_keys(const FactCheck& check, const Facts& facts,
                                         const FaultSpan& span) {
   const Fact& one = facts.at(check.fact);

@@ -25,6 +25,9 @@ inline constexpr std::int64_t kRecoveryPatienceNs = 60'000'000'000;
 void judge_progress(const std::string& name, const Fact& fact, const FaultSpan& span,
                     ApplicationReport& report);
 
+// Returns true if the fact has had no new key for much longer than at any time before `calm_ns`.
+bool is_silent(const Fact& fact, std::int64_t calm_ns, std::int64_t now_ns);
+
 // Returns a doubt unless the two facts of a check share a key from after the faults. A client's
 // attempts can continue although the application is dead.
 std::optional<Doubt> doubt_of_late_keys(const FactCheck& check, const Facts& facts,

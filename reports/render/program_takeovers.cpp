@@ -15,7 +15,7 @@ constexpr std::int64_t kLeastShownPart = 100;
 
 std::string_view program_words_for(DetailedStage stage) {
   switch (stage) {
-    case DetailedStage::process_stop: return "shutdown";
+    case DetailedStage::process_stop: return "the end of the old process";
     case DetailedStage::process_start: return "start";
     case DetailedStage::store_recovery: return "start and recovery";
     case DetailedStage::client_retry: return "unknown";

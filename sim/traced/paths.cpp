@@ -288,7 +288,10 @@ std::shared_ptr<OpenFile> Paths::with_locks(std::shared_ptr<OpenFile> file,
 std::shared_ptr<OpenFile> Paths::open_special(Process& process, const std::string& name,
                                               int flags) {
   if (name == "/dev/null") return with_locks(open_device(Device::null, flags), name);
-  if (name == options_.report_file) return with_locks(open_report(flags), name);
+  if (name == options_.report_file) {
+    fail_if((flags & O_DIRECTORY) != 0, ENOTDIR);
+    return with_locks(open_report(flags), name);
+  }
   if (name == "/dev/zero") return open_device(Device::zero, flags);
   if (name == "/dev/random" || name == "/dev/urandom") return open_device(Device::random, flags);
   if (std::shared_ptr<OpenFile> file = open_of_process(process, name, flags)) return file;

@@ -272,8 +272,9 @@ void ProcessTree::check_progress() {
     return supervisor.give_up(problem.reason);
   }
   if (owner.context().terminate.is_set())
-    supervisor.give_up("it has not exited after SIGTERM; look for a hang, or lengthen the run" +
-                       latest_calls_of(running));
+    supervisor.give_up(std::string("it has not exited after ") +
+                       (options.stop_signal == SIGTERM ? "SIGTERM" : "its stop_signal") +
+                       "; look for a hang, or lengthen the run" + latest_calls_of(running));
 }
 
 Task<void> ProcessTree::guarded(Task<void> task, Process* process) {

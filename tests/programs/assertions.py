@@ -41,6 +41,19 @@ def written_by_script(session):
         1,
     )
     session.check("the first start broke it", runs["plan"]["signature"] == "safety/assertion-it-holds")
+    for command in [
+        'printf %s "$1" >>$F',
+        'echo "$1" >x; cp x $F',
+        'printf "%s" "${1:0:20}" >$F; printf "%s" "${1:20}" >$F',
+    ]:
+        words = [
+            "bash",
+            "-c",
+            f"F=$ANTITHESIS_SDK_LOCAL_OUTPUT; {command}; sleep 1000",
+            "-",
+            line("always", 0),
+        ]
+        run(session, f"it is read after {command}", drill(session, [], {"subject": {"run": words}}), 1)
     sometimes = reporting(line("sometimes", False), line("sometimes", True))
     run(session, "one run can satisfy an assertion for all", drill(session, [KILL], sometimes), 0)
     declared = reporting(line("reachability", True, hit=False))

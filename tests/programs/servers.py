@@ -84,6 +84,18 @@ def alone(session):
     )
 
 
+def late_stop(session):
+    gate = "python3 -S key_server.py serve /tmp/keys sync & ((${incarnation} == 1)) || { sleep SECONDS; kill -9 $!; sleep 1000; }; wait"
+    for seconds in [13, 15]:
+        stopping = server(run=["bash", "-c", gate.replace("SECONDS", str(seconds))])
+        reader = shell("cat /tmp/keys", role="verifier", host="db", facts={"stored": "(.+)"})
+        name = drill(session, [POWER_LOSS], {"db": stopping, "reader": reader})
+        plan = run(session, f"a server that stops {seconds} s after its restart is no pass", name, 4)["plan"]
+        session.check(
+            "its progress is in doubt", doubts_of(plan) == {("incomplete", "the progress of acknowledged")}
+        )
+
+
 def roles(session):
     def member(script):
         return shell(script + "; sleep 1000", role_lines={"leader": "^leads", "follower": "^follows"})
@@ -152,6 +164,13 @@ def fenced(session):
     )["plan"]
     session.check("the disk has seen it", plan["ownership"]["stale_reads"] > 0)
 
+    again = key_program(
+        "read", "db", role="verifier", after_power_loss=True, facts={"stored": r"^(key-\d+)$"}
+    )
+    slow = SHARED | {"hosts": SHARED["hosts"] | {"reader-host": {"boot": "60 s"}}}
+    name = drill(session, [], {"db": moving(**section), "reader": again}, topology=slow)
+    run(session, "after the final power loss, a verifier waits for its own host", name, 0)
+
     paused = {"do": "process.pause", "on": "db", "for": "20 s"}
     for ready, moves in [(ANSWERS, 1), (CONNECTS, 0)]:
         plan = moved(session, "a server is paused", section | {"ready": ready}, [paused])["plan"]
@@ -189,6 +208,28 @@ def shared_fs(session):
     section = {"shared_fs": {"disk": "data", "lease": "9 s"}}
     plan = moved(session, "the lock moves a server", section, [POWER_LOSS | {"for": "20 s"}])["plan"]
     check_move(session, plan, "lease_expiry", 8, 10)
+    later = [
+        {"do": kind, "on": "a", "when": "7 s"} | keys
+        for kind, keys in [("clock.step", {"by": "1 s"}), ("process.kill", {"on": "db"})]
+    ]
+    cut = {"do": "net.partition", "on": "a", "for": "20 s"}
+    plan = moved(
+        session,
+        "later faults do not shorten a takeover",
+        section,
+        [cut, *later],
+        expectations=["takeovers = 1"],
+    )["plan"]
+    check_move(session, plan, "lease_expiry", 8, 10)
+    plan = moved(session, "a host reboots within its lease", {"shared_fs": {"disk": "data"}}, [POWER_LOSS])[
+        "plan"
+    ]
+    stages = plan["application"]["takeovers"][0]["stages_ns"]
+    session.check(
+        "it has waited for its boot",
+        "lease_expiry" not in stages and stages["host_boot"] > 4.8 * SECOND,
+        str(stages),
+    )
     unfenced = {"shared_fs": section["shared_fs"] | {"fencing": False, "io_renews": False}}
     stall = {"do": "process.pause", "on": "lock-client@a", "for": "30 s"}
     programs = {"db": moving(**unfenced), "stale": STALE_WRITER}
@@ -196,6 +237,28 @@ def shared_fs(session):
         session, "without fencing, the old host writes", drill(session, [stall], programs, topology=SHARED), 1
     )["plan"]
     session.check("the disk has seen it", plan["ownership"]["foreign_writes"] > 0)
+
+
+def searched_moves(session):
+    def search(name, db, runs, status, text=""):
+        words = ["explore", drill(session, [], {"db": db}, topology=SHARED), ALLOW, "--runs", runs]
+        session.expect(name, [*words, "--shrink-for", "0s", "--out", "found"], status, text)
+
+    wiping = "[ $(uname -n) = a ] || rm -f /data/keys; exec python3 -S key_server.py serve /data/keys sync"
+    for section in [{"pod": {"volume": "data"}}, {"shared_fs": {"disk": "data"}}]:
+        search(
+            "a search moves a server that then loses its keys",
+            moving(run=["bash", "-c", wiping], **section),
+            6,
+            1,
+        )
+    search("a search without a takeover is no pass", moving(pod={"volume": "data"}), 1, 4, "a takeover")
+    search(
+        "nor is one with a role that nobody shows",
+        moving(pod={"volume": "data"}, role_lines={"leader": "no such line"}),
+        6,
+        4,
+    )
 
 
 def stop_signals(session):
@@ -248,4 +311,8 @@ def bad_servers(session):
 
 
 if __name__ == "__main__":
-    sys.exit(shop.main(alone, roles, fenced, kubernetes, shared_fs, stop_signals, bad_servers))
+    sys.exit(
+        shop.main(
+            alone, late_stop, searched_moves, roles, fenced, kubernetes, shared_fs, stop_signals, bad_servers
+        )
+    )

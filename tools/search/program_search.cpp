@@ -8,6 +8,7 @@
 #include "reports/facts/assertions.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/loader/loader.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 #include "tools/search/traced_search.hpp"
@@ -35,6 +36,10 @@ faults::ProgramArena arena_of_programs(const scenarios::Drill& drill) {
     if (spec.role != scenarios::CommandRole::server && spec.role != scenarios::CommandRole::client)
       continue;
     for (const auto& [name, pattern] : spec.facts) arena.facts.push_back(name);
+  }
+  if (!drill.moving_programs.empty()) arena.time_to_move = outer_mode_of(drill).time_to_move(drill);
+  for (const scenarios::BrokerSpec& each : drill.moving_programs) {
+    if (arena.time_to_move > Duration()) arena.moving.push_back(each.name);
   }
   for (const scenarios::BrokerSpec& each : drill.brokers) arena.brokers.push_back(each.name);
   for (const scenarios::NameServerSpec& each : drill.name_servers)
@@ -65,6 +70,8 @@ class ProgramSearch final : public TracedSearch {
     for (const reports::FactCheck& check : experiment_.drill.application.checks) {
       if (check.at_least > 0) tested_[check.text()] = 0;
     }
+    if (!arena_of_programs(experiment_.drill).moving.empty())
+      tested_[scenarios::kMoveOfProgram] = 0;
     draw(1);
   }
 

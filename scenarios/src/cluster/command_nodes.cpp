@@ -143,6 +143,7 @@ void CommandNode::take_role(const std::string& line) {
           spec.name, *found, name, last_lines());
     }
     found = &name;
+    all_.shown_roles.insert(name);
   }
   if (found != nullptr && std::exchange(role_, *found) != *found)
     role_number_ = ++all_.roles_shown_;

@@ -106,6 +106,7 @@ class CommandNodes {
   // If it is not empty, it says which program has failed before any fault.
   std::string failure;
   std::vector<std::string> failed_steps;
+  std::set<std::string> shown_roles;
   bool has_lost_power = false;  // The final power loss of after_power_loss has come.
   // If it is set, it gets every line.
   std::function<void(reports::TimelineLine)> on_line;

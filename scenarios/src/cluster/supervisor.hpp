@@ -42,6 +42,11 @@ class Supervisor {
   // is drawn.
   std::optional<std::int64_t> restarts_end_ns() const;
 
+  bool has_booted(const HostHandle& host) const {
+    const auto booted = booted_ns_.find(host.number());
+    return booted == booted_ns_.end() || world_.timeline().now_ns() >= booted->second;
+  }
+
   void process_ended(const ProcessHandle& process);
   void power_restored(HostHandle& host);
 

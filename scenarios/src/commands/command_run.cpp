@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <nlohmann/json.hpp>
+
 namespace drydock::scenarios {
 namespace {
 
@@ -39,6 +41,10 @@ class TracedCommand final : DrillNode {
       co_return give_up(
           fmt::format("it prints more than {} MiB; let it print less", kOutputBytesMax >> 20));
     co_await DrillNode::printed(stream, text);
+    // An assertion counts as soon as it is complete, because its line feed may never come.
+    if (stream == sim::traced::kReportStream && text.contains('}') &&
+        nlohmann::json::accept(open_line(stream)))
+      take_text(stream, "\n");
     co_await meet_due_fault();
   }
 

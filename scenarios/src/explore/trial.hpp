@@ -27,6 +27,8 @@ Trial trial_of(const Experiment& experiment, const Cell& cell, std::uint64_t see
 // second one means that the run is inconclusive only for want of a fault or of a redelivery.
 inline constexpr const char* kTestedCheck = "tested ";
 inline constexpr const char* kOnlyLacksEvidence = "only lacks evidence";
+// It follows kTestedCheck if an HA mode has moved a program.
+inline constexpr const char* kMoveOfProgram = "a takeover by another host";
 // The text of an assertion that must be reached follows one of these two.
 inline constexpr const char* kOpenAssertion = "open assertion ";
 inline constexpr const char* kMetAssertion = "met assertion ";

@@ -47,6 +47,9 @@ class HaMode : public HaRules {
                                               const faults::Suspensions& /*suspended*/) const {
     return {};
   }
+  // Returns a length of a fault that surely makes the mode move a program to another host, or 0 if
+  // none can move.
+  virtual Duration time_to_move(const Drill& /*drill*/) const { return {}; }
   // Returns how much longer than a restart the mode may need to heal.
   virtual Duration extra_heal_time(const Drill& /*drill*/) const { return {}; }
 };

@@ -214,6 +214,7 @@ void read_measurable(const JsonAt& json, const Drill& drill, reports::Expectatio
                 {"/load"});
   }
   for (const HaMode* const mode : ha_modes()) {
+    if (expectation.metric == reports::Metric::takeovers && !drill.moving_programs.empty()) break;
     if (mode == drill.platform || drill.ha->owns_metric(expectation.metric) ||
         !mode->owns_metric(expectation.metric))
       continue;

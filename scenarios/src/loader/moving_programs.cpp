@@ -47,6 +47,11 @@ void read_moving_programs(const JsonAt& programs, Drill& drill) {
     BrokerSpec& placed =
         drill.moving_programs.emplace_back(BrokerSpec{.name = name, .role = "master"});
     json.require("host", placed.host, read_host_name, drill);
+    if (placed.host == name + "-host" && !drill.shared_disks.empty() &&
+        shared_disk_of(drill, placed.host) == nullptr) {
+      json.at("host").report("must be one of the hosts that attach the shared disk, such as '" +
+                             drill.shared_disks.front().mounted_by + "'; add it");
+    }
     read_mode_section(json, drill, placed);
   }
 }

@@ -58,6 +58,7 @@ class ApplicationJudge {
   reports::ApplicationReport judge() {
     report_.has_own_load = cluster_.drill.has_own_load();
     judge_programs();
+    doubt_unseen_roles();
     report_.assertions = commands_.assertions;
     for (reports::AssertionReport& assertion : report_.assertions)
       assertion.is_demanded = cluster_.drill.demands == reports::Demands::all;
@@ -210,6 +211,19 @@ class ApplicationJudge {
             fmt::format("the verifier {} failed{}: {}", name, final_power_loss_text(), why), "");
   }
 
+  // A search lets a fault miss, but a wrong pattern would make all faults of its role miss.
+  void doubt_unseen_roles() {
+    for (const FaultSpec& fault : cluster_.cell.faults) {
+      const std::string& role = fault.on.value;
+      if (fault.on.by != faults::Selector::By::role || spec_.with_role_line(role).empty() ||
+          commands_.shown_roles.contains(role))
+        continue;
+      return doubt(DoubtKind::program, "the role " + role,
+                   fmt::format("no line has matched the pattern of the role {}", role),
+                   "Compare role_lines with the output, which --out keeps.");
+    }
+  }
+
   void judge_progress(const reports::FaultSpan& span) {
     const std::set<std::string> names = progress_facts_of(cluster_);
     for (const std::string& name : names)
@@ -226,6 +240,19 @@ class ApplicationJudge {
             "the first fault came before the first delivery to a consumer, which was at " +
                 reports::duration_text(first_ns),
             "Lengthen phases/warm beyond that time.");
+    }
+    for (const std::string& name : names) {
+      const reports::Fact& fact = commands_.facts.at(name);
+      if (!cluster_.drill.has_only_programs() || !span.load_ran || !report_.doubts.empty() ||
+          !report_.stalls.empty() || !reports::is_silent(fact, span.first_ns, span.load_end_ns))
+        continue;
+      const std::string text = fmt::format(
+          "the application stopped again after the faults: the last new key of {} came at {}, and "
+          "the load ended at {}",
+          name, reports::duration_text(fact.last_new_ns()),
+          reports::duration_text(span.load_end_ns));
+      doubt(DoubtKind::incomplete, "the progress of " + name, text,
+            "Read the output of --out. If the client has finished its work, let it exit.");
     }
     if (!names.empty() || checks_of(cluster_).empty()) return;
     doubt(DoubtKind::incomplete, "progress",

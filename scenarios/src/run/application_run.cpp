@@ -88,7 +88,7 @@ void ApplicationRun::tick() {
     set_power(true);
     wait_from_now();
   } else if (stage_ == Stage::waiting) {
-    if ((is_quiet() && now_ns() >= round_ns_) || now_ns() >= deadline_ns_) begin_round();
+    if ((now_ns() >= round_ns_ && can_verify()) || now_ns() >= deadline_ns_) begin_round();
   } else if (stage_ == Stage::verifying) {
     const Duration limit = cluster_.drill.phases.judge.at_most;
     if (!runs(CommandRole::verifier) || now_ns() > round_ns_ + limit.count_ns()) end_round();
@@ -175,6 +175,21 @@ bool ApplicationRun::has_resumed(std::int64_t since_ns) const {
          std::ranges::all_of(progress_facts_, [&](const std::string& name) {
            const reports::Fact& fact = commands_.facts.at(name);
            return fact.keys() == 0 || fact.last_new_ns() > since_ns;
+         });
+}
+
+bool ApplicationRun::has_paused(std::int64_t calm_ns) const {
+  return cluster_.drill.has_only_programs() && runs(CommandRole::client) &&
+         std::ranges::any_of(progress_facts_, [&](const std::string& name) {
+           return reports::is_silent(commands_.facts.at(name), calm_ns, now_ns());
+         });
+}
+
+// A host that is still booting has no network.
+bool ApplicationRun::can_verify() const {
+  return is_quiet() && std::ranges::all_of(commands_.all(), [this](const CommandNode& each) {
+           return each.spec.role != CommandRole::verifier ||
+                  cluster_.supervisor.has_booted(each.node.host);
          });
 }
 

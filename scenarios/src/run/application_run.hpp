@@ -34,6 +34,8 @@ class ApplicationRun final : Wakeup {
   // Returns true if the servers are ready, the steps have ended, and each such fact has had a new
   // key after that time, or can have none.
   bool has_resumed(std::int64_t since_ns) const;
+  // Returns true if a drill without brokers still has a client, but a fact has stopped growing.
+  bool has_paused(std::int64_t calm_ns) const;
   void stop_clients();
   // Returns true if the clients have ended, and the application has no work left.
   bool is_quiet() const;
@@ -61,6 +63,7 @@ class ApplicationRun final : Wakeup {
   bool has_started(const CommandNode& program) const;
   bool runs(CommandRole role) const;
   bool are_servers_ready() const;
+  bool can_verify() const;
   bool is_power_loss_due() const;
   std::int64_t idle_since_ns() const;
   std::int64_t now_ns() const { return cluster_.world.timeline().now_ns(); }

@@ -3,6 +3,9 @@
 namespace drydock::scenarios {
 namespace {
 
+// A key that comes this soon after a fault can be about a write from before it.
+constexpr std::int64_t kLateKeyNs = Duration::s(1).count_ns();
+
 // Returns true if the fault hit that host, one of its processes, or its links.
 bool concerns_host(const Cluster& cluster, const reports::FaultFact& fault,
                    const std::string& program, const std::string& host) {
@@ -16,8 +19,20 @@ bool concerns_host(const Cluster& cluster, const reports::FaultFact& fault,
          });
 }
 
-// Unless the mode knows the cause, a takeover begins with the last fault
-// that concerned the old host. Without such a fault, the old process has ended by itself.
+// Returns the time of the last key that a client or a server printed up to that time, or -1.
+std::int64_t last_key_ns(const reports::Facts& facts, std::int64_t until_ns) {
+  std::int64_t last_ns = -1;
+  for (const auto& [name, fact] : facts) {
+    for (const reports::FactLine& line : fact.lines()) {
+      if (!fact.of_verifier && line.at_ns <= until_ns) last_ns = std::max(last_ns, line.at_ns);
+    }
+  }
+  return last_ns;
+}
+
+// Unless the mode knows the cause, a takeover begins with a fault of the old host. That is the
+// first one after which no key came, or else the last one. Without such a fault, the old process
+// has ended by itself.
 std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult& run,
                                const reports::BrokerLife& old, const reports::BrokerLife& next) {
   const std::string& program = cluster.drill.moving_programs.at(next.broker).name;
@@ -25,13 +40,17 @@ std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult&
       old.exited_ns < 0 ? next.started_ns : std::min(old.exited_ns, next.started_ns);
   if (const auto known_ns = cluster.deployment->failover_began_ns(run, program, next.serving_ns))
     return std::min(*known_ns, end_ns);
-  std::int64_t began_ns = -1;
+  std::set<std::int64_t> faults_ns;
   for (const reports::FaultFact& fault : run.faults) {
-    if (fault.breaks && fault.began_ns <= end_ns &&
+    const bool can_stop_it = fault.breaks && !fault.kind.starts_with("clock.");
+    if (can_stop_it && fault.began_ns >= 0 && fault.began_ns <= end_ns &&
         concerns_host(cluster, fault, program, old.host))
-      began_ns = std::max(began_ns, fault.began_ns);
+      faults_ns.insert(fault.began_ns);
   }
-  return began_ns < 0 ? end_ns : std::max(began_ns, old.serving_ns);
+  if (faults_ns.empty()) return end_ns;
+  const auto first =
+      faults_ns.lower_bound(last_key_ns(cluster.commands.facts, end_ns) - kLateKeyNs);
+  return std::max(first == faults_ns.end() ? *faults_ns.rbegin() : *first, old.serving_ns);
 }
 
 }  // namespace

@@ -23,6 +23,7 @@ class TracedNode : public sim::traced::Supervisor {
   // Calls `take_line` for each line that the text completes.
   void take_text(int stream, std::string_view text);
   bool has_open_line(int stream) const { return !open_lines_.at(stream).empty(); }
+  const std::string& open_line(int stream) const { return open_lines_.at(stream); }
   // Treats the text after the last line feed of each stream as a line.
   void end_lines();
 

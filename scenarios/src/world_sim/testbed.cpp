@@ -94,6 +94,10 @@ void add_application(const reports::RunResult& result,
     if (each.must_be_reached)
       outcome.features.push_back((each.is_open() ? kOpenAssertion : kMetAssertion) + each.text());
   }
+  if (application.takeovers && std::ranges::any_of(*application.takeovers, [](const auto& each) {
+        return each.from != each.to;
+      }))
+    outcome.features.push_back(std::string(kTestedCheck) + kMoveOfProgram);
   outcome.acked += keys;
   if (std::ranges::any_of(application.programs, &reports::ProgramSummary::crashes))
     outcome.features.emplace_back(kProgramCrashed);

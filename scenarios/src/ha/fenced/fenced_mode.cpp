@@ -174,6 +174,15 @@ class FencedMode final : public HaMode {
     return all;
   }
 
+  Duration time_to_move(const Drill& drill) const override {
+    Duration longest;
+    for (const BrokerSpec& each : drill.movable()) {
+      const FencingSpec& fencing = present(each.fencing);
+      longest = std::max(longest, fencing.window() * 3 + fencing.health.value_or(Duration()));
+    }
+    return longest;
+  }
+
   Duration extra_heal_time(const Drill& drill) const override {
     Duration doubt;
     Duration penalty;  // A node that was cut off waits before it asks for a failback.

@@ -46,7 +46,7 @@ void check_pod_fault(const JsonAt& json, const FaultSpec& fault, const Drill& dr
   const auto* const spec = std::any_cast<KubernetesSpec>(&drill.platform_settings);
   if (spec == nullptr) {
     if (entry.subject != faults::Subject::node) return;
-    json.at("do").refuse("needs a Kubernetes cluster; add pod to each broker");
+    json.at("do").refuse("needs a Kubernetes cluster; add pod to each broker, or to a program");
   }
   if (fault.kind == faults::FaultKind::operator_wipe_write_permission &&
       !drill.shared_disks.empty()) {

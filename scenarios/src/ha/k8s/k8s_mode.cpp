@@ -53,7 +53,8 @@ class K8sMode final : public HaMode {
       drill.ha = ha_modes().front();
     if (drill.platform == this) return complete_kubernetes(topology, drill);
     if (!topology.has("kubernetes")) return;
-    topology.at("kubernetes").report("has no effect without pods; add pod to each broker");
+    topology.at("kubernetes")
+        .report("has no effect without pods; add pod to each broker, or to a program");
   }
   void check_load(const JsonAt& load, const Drill& drill) const override {
     if (drill.platform != this || drill.shared_disks.empty() || !load.has("readers")) return;
@@ -134,6 +135,16 @@ class K8sMode final : public HaMode {
     arena.hold = kPodHold;
   }
   std::vector<std::string> damage_without_integrity() const override { return {"foreign_writes"}; }
+  Duration time_to_move(const Drill& drill) const override {
+    const cloud::Timers& timers = kubernetes_of(drill).settings.timers;
+    Duration longest;
+    for (const BrokerSpec& each : drill.movable()) {
+      if (pod_of(each).hosts.size() == 1) continue;
+      longest = std::max(longest, timers.node_monitor_grace + timers.node_monitor_period * 2 +
+                                      timers.taint_interval + pod_of(each).settings.toleration);
+    }
+    return longest;
+  }
   // An eviction may still be ahead when the faults end, and then a whole move follows.
   Duration extra_heal_time(const Drill& drill) const override {
     const cloud::Timers& timers = kubernetes_of(drill).settings.timers;

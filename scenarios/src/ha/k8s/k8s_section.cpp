@@ -132,7 +132,9 @@ void read_pod_volume(const JsonAt& json, const Drill& drill, PodSpec& pod) {
     json.refuse("is on the host's own disk, but the host attaches a shared one; name that disk");
   }
   if (disk == drill.shared_disks.end()) {
-    json.refuse(R"(must be "pod", "container", "local" or the name of a disk in /topology/disks)",
+    json.refuse(std::string(drill.moving_programs.empty() ? R"(must be "pod", "container", )"
+                                                          : "must be ") +
+                    R"("local" or the name of a disk in /topology/disks)",
                 {"/topology/disks/#"});
   }
   if (std::ranges::count(disk->attached_to, host) == 0) {

@@ -32,9 +32,18 @@ void SharedFsDeployment::start() {
 
 void SharedFsDeployment::step() {
   service_.step();
-  const std::optional<Stage> stage = current_stage();
-  if (spans_.empty() || spans_.back().stage != stage)
-    spans_.push_back({stage, service_.now().count_ns()});
+  booting_.resize(clients_.size());
+  for (std::size_t i = 0; i < clients_.size(); ++i)
+    booting_[i] = !clients_[i].node.host.powered() || (booting_[i] && !clients_[i].node.alive());
+  Span span{current_stage(), service_.now().count_ns()};
+  if (span.stage == Stage::lease_expiry && booting_[service_.locks.holding_client()]) {
+    span.holder = service_.locks.holding_client();
+    span.of_holder =
+        clients_[span.holder].node.host.powered() ? Stage::host_boot : Stage::fault_duration;
+  }
+  if (spans_.empty() || spans_.back().stage != span.stage ||
+      spans_.back().of_holder != span.of_holder)
+    spans_.push_back(span);
   cluster_.world.timeline().after(*this, kLeaseStep);
 }
 
@@ -104,7 +113,9 @@ reports::StageTimeline SharedFsDeployment::failover_timeline(const reports::RunR
   for (std::size_t i = 0; i < spans_.size() && spans_[i].from_ns < end_ns; ++i) {
     const bool is_last = i + 1 == spans_.size() || spans_[i + 1].from_ns >= end_ns;
     const std::int64_t until_ns = is_last ? end_ns : spans_[i + 1].from_ns;
-    const std::optional<Stage> stage = spans_[i].stage;
+    const bool has_rebooted =
+        spans_[i].of_holder && life != nullptr && life->host == spec_.clients[spans_[i].holder];
+    const std::optional<Stage> stage = has_rebooted ? spans_[i].of_holder : spans_[i].stage;
     if (until_ns <= fault_ns || (is_last && !stage && life == nullptr)) continue;
     // If the old broker resumed, its host was not waiting for the lease to expire.
     const bool resumed = stage == Stage::lease_expiry && life == nullptr;

@@ -40,6 +40,10 @@ class SharedFsDeployment final : public Deployment, private Wakeup {
   struct Span {
     std::optional<Stage> stage;
     std::int64_t from_ns;
+    // While the holder's host is off or boots, this says which. If that host then gets the lock
+    // again, it has not waited for the lease.
+    std::optional<Stage> of_holder = std::nullopt;
+    std::size_t holder = 0;
   };
 
   void step();
@@ -53,6 +57,7 @@ class SharedFsDeployment final : public Deployment, private Wakeup {
   std::deque<LockClient> clients_;  // As SharedFsSpec::clients.
   BrokerStarts starts_;
   std::vector<Span> spans_;
+  std::vector<bool> booting_;  // By client: its host has been off, and has no lock client yet.
 };
 
 }  // namespace drydock::scenarios

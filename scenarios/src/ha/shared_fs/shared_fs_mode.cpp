@@ -90,6 +90,9 @@ class SharedFsMode final : public HaMode {
     arena.hold = kLeaseHold;
   }
   std::vector<std::string> damage_without_integrity() const override { return {"foreign_writes"}; }
+  Duration time_to_move(const Drill& drill) const override {
+    return shared_fs_of(drill).rules.lease + shared_fs_of(drill).lock_poll * 2 + Duration::s(1);
+  }
   Duration extra_heal_time(const Drill& drill) const override {
     const SharedFsSpec& spec = shared_fs_of(drill);
     return longest(spec.server_failover) + spec.rules.grace + spec.rules.lease + spec.lock_poll * 2;
