@@ -252,7 +252,14 @@ def searched_moves(session):
             6,
             1,
         )
-    search("a search without a takeover is no pass", moving(pod={"volume": "data"}), 1, 4, "a takeover")
+    bound = wiping.replace("rm -f /data/keys", "exit 1")
+    search(
+        "a search without a takeover is no pass",
+        moving(run=["bash", "-c", bound], fencing={"disk": "data"}),
+        2,
+        4,
+        "No run has tested",
+    )
     search(
         "nor is one with a role that nobody shows",
         moving(pod={"volume": "data"}, role_lines={"leader": "no such line"}),
