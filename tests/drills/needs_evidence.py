@@ -70,6 +70,8 @@ STARVED = {
     "pages read": NO_HOLD,
     "keys": DIRECT,
     "programs": DIRECT,
+    "facts": DIRECT,
+    "assertions": DIRECT,
 }
 # The parts of the column "Needs" that DIRECT has. It lacks all others.
 PARTS_OF_DIRECT = {"a readable store", "a fault", "a broker", "an expectation that names it"}

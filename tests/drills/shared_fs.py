@@ -54,8 +54,12 @@ def reboots(session: Session) -> None:
         drill = drill_with(protocol, "host-lost")
         drill["topology"]["hosts"]["a"]["boot"] = "20 s"
         drill["faults"]["host-lost"][0] |= {"do": "host.power-loss", "for": "10 s"}
+        runs = runs_of(session, drill)
+        stages = ("fault_duration", "host_boot", "lease_expiry")
         within(session, f"the wait for the lock of a host that is back after 30 s on {protocol}",
-               [stage_s(run, "lease_expiry") for run in runs_of(session, drill)], low, high)
+               [sum(stage_s(run, stage) for stage in stages) for run in runs], low, high)
+        session.check("only a lock that the reboot does not free has to expire",
+                      all((stage_s(run, "lease_expiry") > 0) == (protocol == "cephfs") for run in runs))
 
 
 def write_latency(session: Session) -> None:
@@ -103,7 +107,7 @@ def bad_input(session: Session) -> None:
     refused("no host", f'{SECTION}/servers=["elsewhere"]')
     refused("must be a time, or a list", f"{SECTION}/server_failover=[]")
     refused("supports one broker", 'topology/brokers/other={"host": "b", "shared_fs": {"disk": "fs"}}')
-    refused("is not supported for a broker with shared_fs", fault("disk.fill", "a", used=100))
+    refused("is not supported with shared_fs", fault("disk.fill", "a", used=100))
     refused("a host that mounts its file system", fault("disk.destroy", "file-server-1"))
     refused("must be a fenced broker", fault("fence.forget", "a"))
     session.expect("a bug of this mode needs it", ["explore", "--mode", "single", "--bug", BUGS[0]], 2,

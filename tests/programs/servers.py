@@ -96,6 +96,48 @@ def late_stop(session):
         )
 
 
+def two_clients(session):
+    def shard(script):
+        writer = key_program(
+            "write", "other", role="client", facts={"acknowledged": r"^acknowledged key(-\d+)"}
+        )
+        reader = shell("cat /tmp/keys", role="verifier", host="other", facts={"stored": r"key(-\d+)"})
+        return {"other": server(run=["bash", "-c", script]), "other-writer": writer, "other-reader": reader}
+
+    serve = "python3 -S key_server.py serve /tmp/keys sync"
+    kill = {"do": "process.kill", "on": "other", "for": "8 s"}
+    limited = drill(session, [kill], shard(serve), expectations=["check.longest_pause <= 5 s"])
+    run(session, "one client does not hide the outage of another", limited, 1)
+    brief = shard(serve + " & ((${incarnation} == 1)) || { sleep 8; kill -9 $!; sleep 1000; }; wait")
+    plan = run(session, "nor that it has stopped again", drill(session, [kill], brief), 4)["plan"]
+    session.check(
+        "its progress is in doubt", doubts_of(plan) == {("incomplete", "the progress of acknowledged")}
+    )
+
+
+def own_crashes(session):
+    script = "python3 -S key_server.py serve /data/keys sync & ((${incarnation} != 2)) || { sleep 5; exit 1; }; wait"
+    kill = {"do": "process.kill", "on": "db"}
+    for section in [
+        {"fencing": {"disk": "data"}},
+        {"pod": {"volume": "data"}},
+        {"shared_fs": {"disk": "data"}},
+    ]:
+        plan = moved(
+            session,
+            "a server crashes 5 s after a takeover",
+            section | {"run": ["bash", "-c", script]},
+            [kill],
+        )["plan"]
+        first, second = plan["application"]["takeovers"]
+        session.check(
+            "the next one counts from the crash",
+            4 * SECOND < second["began_ns"] - first["ready_ns"] < 6.1 * SECOND,
+            str([first, second]),
+        )
+        session.check("little of it is fencing", second["stages_ns"].get("fencing", 0) < SECOND, str(second))
+
+
 def roles(session):
     def member(script):
         return shell(script + "; sleep 1000", role_lines={"leader": "^leads", "follower": "^follows"})
@@ -168,8 +210,17 @@ def fenced(session):
         "read", "db", role="verifier", after_power_loss=True, facts={"stored": r"^(key-\d+)$"}
     )
     slow = SHARED | {"hosts": SHARED["hosts"] | {"reader-host": {"boot": "60 s"}}}
-    name = drill(session, [], {"db": moving(**section), "reader": again}, topology=slow)
-    run(session, "after the final power loss, a verifier waits for its own host", name, 0)
+    name = drill(
+        session,
+        [{"do": "process.pause", "on": "writer", "for": "1 s"}],
+        {"db": moving(**section), "reader": again},
+        topology=slow,
+    )
+    runs = run(session, "after the final power loss, a verifier waits for its own host", name, 0)
+    for plan in runs.values():
+        session.check(
+            "that is no takeover", plan["application"]["takeovers"] == plan["fencing"]["takeovers"] == []
+        )
 
     paused = {"do": "process.pause", "on": "db", "for": "20 s"}
     for ready, moves in [(ANSWERS, 1), (CONNECTS, 0)]:
@@ -320,6 +371,16 @@ def bad_servers(session):
 if __name__ == "__main__":
     sys.exit(
         shop.main(
-            alone, late_stop, searched_moves, roles, fenced, kubernetes, shared_fs, stop_signals, bad_servers
+            two_clients,
+            own_crashes,
+            alone,
+            late_stop,
+            searched_moves,
+            roles,
+            fenced,
+            kubernetes,
+            shared_fs,
+            stop_signals,
+            bad_servers,
         )
     )

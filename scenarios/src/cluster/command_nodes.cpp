@@ -256,7 +256,7 @@ void CommandNode::ended() {
     node.held = true;
     return;
   }
-  if (cluster.faults.latest_began_ns() < 0 && !all_.has_lost_power) {
+  if (cluster.faults.latest_began_ns() < 0 && !all_.power_lost_ns) {
     const bool has_finished = spec.role == CommandRole::server && status_ == 0;
     if (all_.failure.empty()) {
       all_.failure = fmt::format(

@@ -107,7 +107,7 @@ class CommandNodes {
   std::string failure;
   std::vector<std::string> failed_steps;
   std::set<std::string> shown_roles;
-  bool has_lost_power = false;  // The final power loss of after_power_loss has come.
+  std::optional<std::int64_t> power_lost_ns;  // When the final power loss of after_power_loss came.
   // If it is set, it gets every line.
   std::function<void(reports::TimelineLine)> on_line;
 

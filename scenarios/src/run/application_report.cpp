@@ -62,8 +62,7 @@ class ApplicationJudge {
     report_.assertions = commands_.assertions;
     for (reports::AssertionReport& assertion : report_.assertions)
       assertion.is_demanded = cluster_.drill.demands == reports::Demands::all;
-    for (const auto& [name, fact] : commands_.facts)
-      report_.facts.push_back(summary_of(name, fact, span_));
+    for (const auto& [name, fact] : commands_.facts) add_summary(name, fact);
     for (const auto& [group, counts] : cluster_.wire.work.groups())
       report_.redeliveries[group] = counts.redeliveries;
     report_.cluster_is_down =
@@ -78,6 +77,7 @@ class ApplicationJudge {
       judge_senders(cluster_, *span_, report_);
       if (!earlier.empty()) report_.doubts = earlier;
     }
+    if (span_ && span_->load_ran) doubt_late_silence(*span_);
     for (const reports::FactCheck& check : checks_of(cluster_)) judge_check(check);
     const auto has_examined = [](const reports::CheckReport& each) { return each.examined > 0; };
     if (!spec_.checks.empty() && report_.doubts.empty() &&
@@ -101,7 +101,7 @@ class ApplicationJudge {
   }
 
   const char* final_power_loss_text() const {
-    return commands_.has_lost_power ? " after the final power loss (after_power_loss)" : "";
+    return commands_.power_lost_ns ? " after the final power loss (after_power_loss)" : "";
   }
 
   // Returns true if no broker takes writes, or if a master still refused sends when the load ended.
@@ -211,6 +211,34 @@ class ApplicationJudge {
             fmt::format("the verifier {} failed{}: {}", name, final_power_loss_text(), why), "");
   }
 
+  void add_summary(const std::string& name, const reports::Fact& fact) {
+    reports::FactSummary& summary = report_.facts.emplace_back(summary_of(name, fact, span_));
+    for (const KeyStream& stream : streams_of(cluster_, name)) {
+      std::optional<reports::FaultSpan> span = span_;
+      if (span) span->load_ran = span->load_ran && stream.was_running;
+      summary.longest_gap_ns =
+          std::max(summary.longest_gap_ns, summary_of(name, stream.keys, span).longest_gap_ns);
+    }
+  }
+
+  // An earlier doubt or a stall says more.
+  void doubt_late_silence(const reports::FaultSpan& span) {
+    for (const std::string& name : progress_facts_of(cluster_)) {
+      for (const KeyStream& stream : streams_of(cluster_, name)) {
+        if (std::ranges::any_of(report_.doubts, &reports::Doubt::decisive) ||
+            !report_.stalls.empty() || !stream.was_running ||
+            !reports::is_silent(stream.keys, span.first_ns, span.load_end_ns))
+          continue;
+        doubt(DoubtKind::incomplete, "the progress of " + name,
+              fmt::format("the application stopped again after the faults: the last new key of {} "
+                          "came at {}, and the load ended at {}",
+                          stream.name, reports::duration_text(stream.keys.last_new_ns()),
+                          reports::duration_text(span.load_end_ns)),
+              "Read the output of --out. If the client has finished its work, let it exit.");
+      }
+    }
+  }
+
   // A search lets a fault miss, but a wrong pattern would make all faults of its role miss.
   void doubt_unseen_roles() {
     for (const FaultSpec& fault : cluster_.cell.faults) {
@@ -240,19 +268,6 @@ class ApplicationJudge {
             "the first fault came before the first delivery to a consumer, which was at " +
                 reports::duration_text(first_ns),
             "Lengthen phases/warm beyond that time.");
-    }
-    for (const std::string& name : names) {
-      const reports::Fact& fact = commands_.facts.at(name);
-      if (!cluster_.drill.has_only_programs() || !span.load_ran || !report_.doubts.empty() ||
-          !report_.stalls.empty() || !reports::is_silent(fact, span.first_ns, span.load_end_ns))
-        continue;
-      const std::string text = fmt::format(
-          "the application stopped again after the faults: the last new key of {} came at {}, and "
-          "the load ended at {}",
-          name, reports::duration_text(fact.last_new_ns()),
-          reports::duration_text(span.load_end_ns));
-      doubt(DoubtKind::incomplete, "the progress of " + name, text,
-            "Read the output of --out. If the client has finished its work, let it exit.");
     }
     if (!names.empty() || checks_of(cluster_).empty()) return;
     doubt(DoubtKind::incomplete, "progress",

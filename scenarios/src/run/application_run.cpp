@@ -48,6 +48,24 @@ std::set<std::string> progress_facts_of(const Cluster& cluster) {
   return names;
 }
 
+std::vector<KeyStream> streams_of(const Cluster& cluster, const std::string& fact) {
+  const reports::Fact& whole = cluster.commands.facts.at(fact);
+  if (!cluster.drill.has_only_programs() || whole.of_verifier) return {};
+  std::vector<KeyStream> streams = {{fact, whole, true}};
+  const std::vector<const CommandSpec*> sources = cluster.drill.application.sources_of(fact);
+  for (const CommandSpec* const source : sources) {
+    if (source->role != CommandRole::client || sources.size() == 1) continue;
+    const CommandNode& client = cluster.commands.named(source->name);
+    streams.push_back({fmt::format("{} from {}", fact, source->name),
+                       {},
+                       !client.was_killed() && !client.has_left_load()});
+    for (const reports::FactLine& line : whole.lines()) {
+      if (line.program == source->name) streams.back().keys.add(line);
+    }
+  }
+  return streams;
+}
+
 ApplicationRun::ApplicationRun(Cluster& cluster)
     : Wakeup([](Wakeup& self) { static_cast<ApplicationRun&>(self).tick(); }, EventKind::host, 0),
       cluster_(cluster),
@@ -179,9 +197,11 @@ bool ApplicationRun::has_resumed(std::int64_t since_ns) const {
 }
 
 bool ApplicationRun::has_paused(std::int64_t calm_ns) const {
-  return cluster_.drill.has_only_programs() && runs(CommandRole::client) &&
+  return runs(CommandRole::client) &&
          std::ranges::any_of(progress_facts_, [&](const std::string& name) {
-           return reports::is_silent(commands_.facts.at(name), calm_ns, now_ns());
+           return std::ranges::any_of(streams_of(cluster_, name), [&](const KeyStream& stream) {
+             return stream.was_running && reports::is_silent(stream.keys, calm_ns, now_ns());
+           });
          });
 }
 
@@ -292,7 +312,7 @@ void ApplicationRun::end_round() {
 }
 
 bool ApplicationRun::is_power_loss_due() const {
-  return !commands_.has_lost_power &&
+  return !commands_.power_lost_ns &&
          std::ranges::any_of(cluster_.drill.application.programs, &CommandSpec::after_power_loss);
 }
 
@@ -305,7 +325,7 @@ void ApplicationRun::finish(bool is_idle) {
     if (!doubt_of_keys(report, commands_.facts))
       end_.before_power_loss.emplace(check.text(), report);
   }
-  commands_.has_lost_power = true;
+  commands_.power_lost_ns = now_ns();
   stage_ = Stage::dark;
   set_power(false);
 }

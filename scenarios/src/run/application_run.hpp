@@ -81,6 +81,15 @@ class ApplicationRun final : Wakeup {
   std::int64_t deadline_ns_ = 0;
 };
 
+struct KeyStream {
+  std::string name;
+  reports::Fact keys;
+  bool was_running = true;  // Its client has not ended before the load.
+};
+
+// Returns a fact of a drill without brokers, and the part of each client that shares it. One
+// client's keys would otherwise hide that another one has stopped. Other drills get an empty list.
+std::vector<KeyStream> streams_of(const Cluster& cluster, const std::string& fact);
 // Returns the checks that apply in the cluster's cell.
 std::vector<reports::FactCheck> checks_of(const Cluster& cluster);
 // Returns the facts of servers and clients for which these checks demand keys.

@@ -31,8 +31,8 @@ std::int64_t last_key_ns(const reports::Facts& facts, std::int64_t until_ns) {
 }
 
 // Unless the mode knows the cause, a takeover begins with a fault of the old host. That is the
-// first one after which no key came, or else the last one. Without such a fault, the old process
-// has ended by itself.
+// first one after which no key came, or else the last one that is still active. Without such a
+// fault, the old process has ended by itself.
 std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult& run,
                                const reports::BrokerLife& old, const reports::BrokerLife& next) {
   const std::string& program = cluster.drill.moving_programs.at(next.broker).name;
@@ -40,17 +40,20 @@ std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult&
       old.exited_ns < 0 ? next.started_ns : std::min(old.exited_ns, next.started_ns);
   if (const auto known_ns = cluster.deployment->failover_began_ns(run, program, next.serving_ns))
     return std::min(*known_ns, end_ns);
-  std::set<std::int64_t> faults_ns;
+  const std::int64_t silent_ns = last_key_ns(cluster.commands.facts, end_ns) - kLateKeyNs;
+  std::int64_t first_felt_ns = INT64_MAX;
+  std::int64_t last_active_ns = -1;
   for (const reports::FaultFact& fault : run.faults) {
     const bool can_stop_it = fault.breaks && !fault.kind.starts_with("clock.");
-    if (can_stop_it && fault.began_ns >= 0 && fault.began_ns <= end_ns &&
-        concerns_host(cluster, fault, program, old.host))
-      faults_ns.insert(fault.began_ns);
+    if (!can_stop_it || fault.began_ns < old.serving_ns || fault.began_ns > end_ns ||
+        !concerns_host(cluster, fault, program, old.host))
+      continue;
+    if (fault.began_ns >= silent_ns) first_felt_ns = std::min(first_felt_ns, fault.began_ns);
+    if (fault.ended_ns < 0 || fault.ended_ns >= end_ns)
+      last_active_ns = std::max(last_active_ns, fault.began_ns);
   }
-  if (faults_ns.empty()) return end_ns;
-  const auto first =
-      faults_ns.lower_bound(last_key_ns(cluster.commands.facts, end_ns) - kLateKeyNs);
-  return std::max(first == faults_ns.end() ? *faults_ns.rbegin() : *first, old.serving_ns);
+  if (first_felt_ns <= end_ns) return first_felt_ns;
+  return last_active_ns < 0 ? end_ns : last_active_ns;
 }
 
 }  // namespace
@@ -61,14 +64,18 @@ std::vector<reports::ProgramTakeover> takeovers_of_programs(const Cluster& clust
   std::vector<reports::ProgramTakeover> takeovers;
   std::map<std::size_t, const reports::BrokerLife*> served;  // The latest one of each program.
   for (const reports::BrokerLife& life : cluster.events.way_back().lives) {
-    if (life.serving_ns < 0) continue;
+    if (life.serving_ns < 0 || life.serving_ns > cluster.commands.power_lost_ns.value_or(INT64_MAX))
+      continue;
     const reports::BrokerLife* const old = std::exchange(served[life.broker], &life);
     if (old == nullptr) continue;
     const std::string& name = cluster.drill.moving_programs.at(life.broker).name;
     const std::int64_t began_ns = begin_of_takeover(cluster, run, *old, life);
     if (began_ns >= until_ns) continue;
-    const reports::StageTimeline timeline =
+    reports::StageTimeline timeline =
         cluster.deployment->failover_timeline(run, began_ns, life.serving_ns);
+    // A mode that knows no fault begins its timeline when it has noticed the failure.
+    if (const auto noticed_ns = cluster.deployment->failover_began_ns(run, name, life.serving_ns))
+      timeline.insert(timeline.begin(), {reports::DetailedStage::failure_detection, *noticed_ns});
     takeovers.push_back({name, old->host, life.host, began_ns, life.serving_ns,
                          reports::split_timeline(timeline, began_ns, life.serving_ns)});
   }

@@ -13,8 +13,15 @@ void FencedDeployment::record(const PhaseTimes& times, reports::RunResult& run) 
   std::int64_t calm_ns = times.inject_ns;
   for (const reports::FaultFact& fault : run.faults)
     calm_ns = std::max({calm_ns, fault.began_ns, fault.ended_ns});
+  // The final power loss of after_power_loss is no fault of the drill.
+  const std::optional<std::int64_t> power_lost_ns =
+      cluster_.drill.moving_programs.empty() ? std::nullopt : cluster_.commands.power_lost_ns;
+  const std::int64_t end_ns = power_lost_ns.value_or(times.judge_ns);
   for (const Fenced& fenced : fenced_) {
-    const reports::FenceHistory& history = fenced.witness->history();
+    reports::FenceHistory history = fenced.witness->history();
+    std::erase_if(history.events, [&power_lost_ns](const reports::FenceEvent& event) {
+      return power_lost_ns && event.time_ns >= *power_lost_ns;
+    });
     reports::FencingReport& report = run.fencing ? *run.fencing : run.fencing.emplace();
     std::ranges::move(reports::takeovers_in(history, run.faults),
                       std::back_inserter(report.takeovers));
@@ -25,13 +32,12 @@ void FencedDeployment::record(const PhaseTimes& times, reports::RunResult& run) 
     report.handovers += std::ranges::count(history.events, reports::FenceEvent::Kind::cut_off,
                                            &reports::FenceEvent::kind);
     report.isolated_ns =
-        std::max(report.isolated_ns, reports::isolated_ns(history, run.faults, times.judge_ns));
+        std::max(report.isolated_ns, reports::isolated_ns(history, run.faults, end_ns));
     report.masterless_ns =
-        std::max(report.masterless_ns, reports::masterless_ns(history, calm_ns, times.judge_ns));
-    report.unreserved_ns =
-        std::max(report.unreserved_ns, reports::unreserved_ns(history, times.judge_ns));
+        std::max(report.masterless_ns, reports::masterless_ns(history, calm_ns, end_ns));
+    report.unreserved_ns = std::max(report.unreserved_ns, reports::unreserved_ns(history, end_ns));
     report.two_masters_ns =
-        std::max(report.two_masters_ns, reports::two_masters_ns(history, times.judge_ns));
+        std::max(report.two_masters_ns, reports::two_masters_ns(history, end_ns));
   }
 }
 

@@ -67,8 +67,10 @@ std::optional<reports::DetailedStage> SharedFsDeployment::current_stage() const 
   if (!service_.up()) return Stage::fault_duration;
   if (service_.locks.in_grace()) return Stage::server_grace;
   if (service_.locks.holder() == kNoSession) {
-    const auto polls = [](const LockClient& client) { return is_running(client.node); };
-    return std::ranges::any_of(clients_, polls) ? Stage::restart_delay : Stage::fault_duration;
+    for (std::size_t i = 0; i < clients_.size(); ++i) {
+      if (is_running(clients_[i].node) && service_.reaches(i)) return Stage::restart_delay;
+    }
+    return Stage::fault_duration;
   }
   const LockClient& holder = clients_[service_.locks.holding_client()];
   if (!holder.keeps_lock()) return Stage::lease_expiry;
