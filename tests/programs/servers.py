@@ -96,6 +96,28 @@ def late_stop(session):
         )
 
 
+def brief_recoveries(session):
+    serve = "python3 -S key_server.py serve /tmp/keys sync & ((${incarnation} == 1)) && wait; "
+    reader = shell("cat /tmp/keys", role="verifier", host="db", facts={"stored": "(.+)"})
+    for seconds in [3, 12]:
+        # It crashes only while it gets writes.
+        script = (
+            serve
+            + f"while size=$(stat -c %s /tmp/keys); sleep {seconds}; [ $size = $(stat -c %s /tmp/keys) ]; do :; done; exit 1"
+        )
+        name = drill(session, [POWER_LOSS], {"db": server(run=["bash", "-c", script]), "reader": reader})
+        plan = run(session, f"a server that crashes every {seconds} s is no pass", name, 4)["plan"]
+        session.check("the doubt names it", doubts_of(plan) == {("incomplete", "the crashes of db")})
+    stopping = server(run=["bash", "-c", serve + "sleep 5; kill -9 $!; sleep 1000"])
+    for seconds in [18, 30]:
+        words = ["bash", "-c", f"timeout {seconds} python3 -S key_server.py write db; true"]
+        writer = key_program(role="client", run=words, facts={"acknowledged": r"^acknowledged (\S+)"})
+        name = drill(session, [POWER_LOSS], {"db": stopping, "reader": reader, "writer": writer})
+        plan = run(session, f"a client that exits after {seconds} s hides no pause", name, 4)["plan"]
+        fact = next(each for each in plan["application"]["facts"] if each["name"] == "acknowledged")
+        session.check("the pause lasts until that exit", fact["longest_gap_ns"] > (seconds - 13) * SECOND)
+
+
 def two_clients(session):
     def shard(script):
         writer = key_program(
@@ -118,6 +140,14 @@ def two_clients(session):
 def own_crashes(session):
     script = "python3 -S key_server.py serve /data/keys sync & ((${incarnation} != 2)) || { sleep 5; exit 1; }; wait"
     kill = {"do": "process.kill", "on": "db"}
+    harmless = [{"do": "net.delay", "on": "a", "latency": "5 ms", "for": "20 s"}]
+    late = "python3 -S key_server.py serve /data/keys sync & ((${incarnation} != 1)) || { sleep 15; exit 1; }; wait"
+    section = {"shared_fs": {"disk": "data"}, "run": ["bash", "-c", late]}
+    name = drill(session, harmless, {"db": moving(**section)}, topology=SHARED)
+    (takeover,) = run(session, "a crash without a cause fails the control", name, 4)["plan"]["application"][
+        "takeovers"
+    ]
+    session.check("a harmless fault is not blamed for it", takeover["began_ns"] > 15 * SECOND, str(takeover))
     for section in [
         {"fencing": {"disk": "data"}},
         {"pod": {"volume": "data"}},
@@ -371,6 +401,7 @@ def bad_servers(session):
 if __name__ == "__main__":
     sys.exit(
         shop.main(
+            brief_recoveries,
             two_clients,
             own_crashes,
             alone,

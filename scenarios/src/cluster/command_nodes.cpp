@@ -235,6 +235,7 @@ void CommandNode::child_failed(const std::string& what) {
 void CommandNode::ended() {
   Cluster& cluster = all_.cluster_;
   ended_early_ = !node.process->terminating();
+  ended_ns = cluster.world.timeline().now_ns();
   if (spec.moves && is_current()) cluster.events.exited(node.index);
   // Only a kill on a working host and network surely closes the connections.
   const bool may_be_unnoticed =
@@ -266,7 +267,10 @@ void CommandNode::ended() {
     return;
   }
   // A client may rightly report that some of its requests have failed.
-  if (spec.role == CommandRole::server) child_failed(ending_text());
+  if (spec.role == CommandRole::server) {
+    child_failed(ending_text());
+    all_.crashes.push_back({spec.name, launched_ns, ended_ns, has_sign_});
+  }
   const std::int64_t doublings = std::min<std::int64_t>(summary.starts - 1, 10);
   cluster.supervisor.start_soon(
       node, std::min(Duration::s(std::int64_t{1} << doublings), kRestartPauseMax));

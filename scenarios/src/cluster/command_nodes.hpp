@@ -45,6 +45,7 @@ class CommandNode final : CommandWatcher {
   const CommandSpec& spec;
   Node& node;
   std::int64_t launched_ns = 0;
+  std::int64_t ended_ns = -1;
   reports::ProgramSummary& summary;
 
  private:
@@ -82,6 +83,14 @@ class CommandNode final : CommandWatcher {
   std::deque<std::string> last_lines_;
 };
 
+// A server has ended by itself, after a fault had begun.
+struct ServerCrash {
+  std::string program;
+  std::int64_t launched_ns = 0;
+  std::int64_t at_ns = 0;
+  bool was_ready = false;
+};
+
 class CommandNodes {
  public:
   // Adds a node for each program of the drill, and starts none.
@@ -107,6 +116,7 @@ class CommandNodes {
   std::string failure;
   std::vector<std::string> failed_steps;
   std::set<std::string> shown_roles;
+  std::vector<ServerCrash> crashes;
   std::optional<std::int64_t> power_lost_ns;  // When the final power loss of after_power_loss came.
   // If it is set, it gets every line.
   std::function<void(reports::TimelineLine)> on_line;

@@ -219,7 +219,10 @@ void read_measurable(const JsonAt& json, const Drill& drill, reports::Expectatio
         !mode->owns_metric(expectation.metric))
       continue;
     json.report(
-        fmt::format("this metric needs a {} broker; add {}", mode->name(), mode->selector_text()),
+        drill.has_only_programs()
+            ? fmt::format("this metric needs an HA mode; add {} to a program", mode->section())
+            : fmt::format("this metric needs a {} broker; add {}", mode->name(),
+                          mode->selector_text()),
         {kBrokerMembers});
     break;
   }

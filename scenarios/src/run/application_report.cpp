@@ -77,7 +77,7 @@ class ApplicationJudge {
       judge_senders(cluster_, *span_, report_);
       if (!earlier.empty()) report_.doubts = earlier;
     }
-    if (span_ && span_->load_ran) doubt_late_silence(*span_);
+    if (span_ && cluster_.drill.has_only_programs()) doubt_brief_recovery(*span_);
     for (const reports::FactCheck& check : checks_of(cluster_)) judge_check(check);
     const auto has_examined = [](const reports::CheckReport& each) { return each.examined > 0; };
     if (!spec_.checks.empty() && report_.doubts.empty() &&
@@ -215,26 +215,41 @@ class ApplicationJudge {
     reports::FactSummary& summary = report_.facts.emplace_back(summary_of(name, fact, span_));
     for (const KeyStream& stream : streams_of(cluster_, name)) {
       std::optional<reports::FaultSpan> span = span_;
-      if (span) span->load_ran = span->load_ran && stream.was_running;
+      if (span && stream.until_ns < span->load_end_ns) {
+        span->load_end_ns = stream.until_ns;
+        span->load_ran = true;
+      }
       summary.longest_gap_ns =
           std::max(summary.longest_gap_ns, summary_of(name, stream.keys, span).longest_gap_ns);
     }
   }
 
-  // An earlier doubt or a stall says more.
-  void doubt_late_silence(const reports::FaultSpan& span) {
+  // The first doubt or stall says enough.
+  void doubt_recovery(const std::string& subject, const std::string& text, const char* remedy) {
+    if (std::ranges::none_of(report_.doubts, &reports::Doubt::decisive) && report_.stalls.empty())
+      doubt(DoubtKind::incomplete, subject, text, remedy);
+  }
+
+  void doubt_brief_recovery(const reports::FaultSpan& span) {
+    std::map<std::string, int> crashes;
+    for (const ServerCrash& crash : commands_.crashes) {
+      if (!crash.was_ready || crash.launched_ns < span.over_ns || ++crashes[crash.program] != 2)
+        continue;
+      doubt_recovery("the crashes of " + crash.program,
+                     fmt::format("{} keeps crashing although the faults have ended: {}",
+                                 crash.program, commands_.named(crash.program).summary.last_crash),
+                     "Read the output of --out.");
+    }
     for (const std::string& name : progress_facts_of(cluster_)) {
       for (const KeyStream& stream : streams_of(cluster_, name)) {
-        if (std::ranges::any_of(report_.doubts, &reports::Doubt::decisive) ||
-            !report_.stalls.empty() || !stream.was_running ||
-            !reports::is_silent(stream.keys, span.first_ns, span.load_end_ns))
-          continue;
-        doubt(DoubtKind::incomplete, "the progress of " + name,
-              fmt::format("the application stopped again after the faults: the last new key of {} "
-                          "came at {}, and the load ended at {}",
-                          stream.name, reports::duration_text(stream.keys.last_new_ns()),
-                          reports::duration_text(span.load_end_ns)),
-              "Read the output of --out. If the client has finished its work, let it exit.");
+        const std::int64_t end_ns = std::min(stream.until_ns, span.load_end_ns);
+        if (!reports::is_silent(stream.keys, span.first_ns, end_ns)) continue;
+        doubt_recovery("the progress of " + name,
+                       fmt::format("the application stopped again after the faults: the last new "
+                                   "key of {} came at {}, and its load ended at {}",
+                                   stream.name, reports::duration_text(stream.keys.last_new_ns()),
+                                   reports::duration_text(end_ns)),
+                       "Read the output of --out. A client must keep writing until it exits.");
       }
     }
   }

@@ -14,6 +14,8 @@ constexpr Duration kClientGrace = Duration::s(10);  // From SIGTERM to SIGKILL.
 // A push consumer commits its offsets this often (persistConsumerOffsetInterval).
 constexpr Duration kQuietTime = Duration::s(5);
 constexpr Duration kRoundPause = Duration::s(15);
+// After a crash, the load continues for this time to see whether it repeats.
+constexpr Duration kCrashWatch = Duration::s(30);
 // A verifier can fail because it meets a lock of the application.
 constexpr int kFailedRoundsMax = 3;
 
@@ -51,14 +53,16 @@ std::set<std::string> progress_facts_of(const Cluster& cluster) {
 std::vector<KeyStream> streams_of(const Cluster& cluster, const std::string& fact) {
   const reports::Fact& whole = cluster.commands.facts.at(fact);
   if (!cluster.drill.has_only_programs() || whole.of_verifier) return {};
-  std::vector<KeyStream> streams = {{fact, whole, true}};
+  std::vector<KeyStream> streams = {{fact, whole, 0}};
   const std::vector<const CommandSpec*> sources = cluster.drill.application.sources_of(fact);
   for (const CommandSpec* const source : sources) {
-    if (source->role != CommandRole::client || sources.size() == 1) continue;
-    const CommandNode& client = cluster.commands.named(source->name);
-    streams.push_back({fmt::format("{} from {}", fact, source->name),
-                       {},
-                       !client.was_killed() && !client.has_left_load()});
+    const CommandNode& program = cluster.commands.named(source->name);
+    const bool is_client = source->role == CommandRole::client;
+    const bool has_ended = is_client && (program.was_killed() || program.has_left_load());
+    const std::int64_t until_ns = has_ended ? program.ended_ns : INT64_MAX;
+    streams.front().until_ns = std::max(streams.front().until_ns, until_ns);
+    if (!is_client || sources.size() == 1) continue;
+    streams.push_back({fmt::format("{} from {}", fact, source->name), {}, until_ns});
     for (const reports::FactLine& line : whole.lines()) {
       if (line.program == source->name) streams.back().keys.add(line);
     }
@@ -196,13 +200,16 @@ bool ApplicationRun::has_resumed(std::int64_t since_ns) const {
          });
 }
 
-bool ApplicationRun::has_paused(std::int64_t calm_ns) const {
-  return runs(CommandRole::client) &&
-         std::ranges::any_of(progress_facts_, [&](const std::string& name) {
-           return std::ranges::any_of(streams_of(cluster_, name), [&](const KeyStream& stream) {
-             return stream.was_running && reports::is_silent(stream.keys, calm_ns, now_ns());
-           });
-         });
+bool ApplicationRun::is_unsteady(std::int64_t calm_ns) const {
+  if (!cluster_.drill.has_only_programs() || !runs(CommandRole::client)) return false;
+  if (!commands_.crashes.empty() &&
+      now_ns() < commands_.crashes.back().at_ns + kCrashWatch.count_ns())
+    return true;
+  return std::ranges::any_of(progress_facts_, [&](const std::string& name) {
+    return std::ranges::any_of(streams_of(cluster_, name), [&](const KeyStream& stream) {
+      return stream.until_ns > now_ns() && reports::is_silent(stream.keys, calm_ns, now_ns());
+    });
+  });
 }
 
 // A host that is still booting has no network.

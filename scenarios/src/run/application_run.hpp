@@ -34,8 +34,9 @@ class ApplicationRun final : Wakeup {
   // Returns true if the servers are ready, the steps have ended, and each such fact has had a new
   // key after that time, or can have none.
   bool has_resumed(std::int64_t since_ns) const;
-  // Returns true if a drill without brokers still has a client, but a fact has stopped growing.
-  bool has_paused(std::int64_t calm_ns) const;
+  // Returns true if a drill without brokers still has a client, but a fact has stopped growing or
+  // a server has just crashed.
+  bool is_unsteady(std::int64_t calm_ns) const;
   void stop_clients();
   // Returns true if the clients have ended, and the application has no work left.
   bool is_quiet() const;
@@ -84,7 +85,7 @@ class ApplicationRun final : Wakeup {
 struct KeyStream {
   std::string name;
   reports::Fact keys;
-  bool was_running = true;  // Its client has not ended before the load.
+  std::int64_t until_ns = INT64_MAX;  // When its clients ended, if that was before the load did.
 };
 
 // Returns a fact of a drill without brokers, and the part of each client that shares it. One

@@ -127,7 +127,7 @@ bool DrillRun::advance_within(std::int64_t limit_ns) {
   if (phase_ == Phase::heal && ending_early_ &&
       ((finds_more_to_heal(cluster_.drill) && !healing_->healed()) ||
        proxy_fails_again(cluster_, times_) ||
-       (application_ && application_->has_paused(times_.inject_ns)))) {
+       (application_ && application_->is_unsteady(times_.inject_ns)))) {
     const PhaseSpec& heal = cluster_.drill.phases.heal;
     const std::int64_t full_end_ns = times_.heal_ns + heal.at_most.count_ns();
     if (heal.until == PhaseEnd::writes_resume && phase_end_ns_ < full_end_ns) {

@@ -30,9 +30,9 @@ std::int64_t last_key_ns(const reports::Facts& facts, std::int64_t until_ns) {
   return last_ns;
 }
 
-// Unless the mode knows the cause, a takeover begins with a fault of the old host. That is the
-// first one after which no key came, or else the last one that is still active. Without such a
-// fault, the old process has ended by itself.
+// Unless the mode knows the cause, a takeover begins with the first fault of the old host after
+// which no key came. Otherwise it begins with the program's own crash, or else with the last such
+// fault that is still active.
 std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult& run,
                                const reports::BrokerLife& old, const reports::BrokerLife& next) {
   const std::string& program = cluster.drill.moving_programs.at(next.broker).name;
@@ -53,7 +53,10 @@ std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult&
       last_active_ns = std::max(last_active_ns, fault.began_ns);
   }
   if (first_felt_ns <= end_ns) return first_felt_ns;
-  return last_active_ns < 0 ? end_ns : last_active_ns;
+  const bool has_crashed = std::ranges::any_of(
+      cluster.commands.crashes,
+      [&](const ServerCrash& each) { return each.program == program && each.at_ns == end_ns; });
+  return has_crashed || last_active_ns < 0 ? end_ns : last_active_ns;
 }
 
 }  // namespace

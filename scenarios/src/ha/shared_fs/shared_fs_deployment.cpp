@@ -70,6 +70,9 @@ std::optional<reports::DetailedStage> SharedFsDeployment::current_stage() const 
     for (std::size_t i = 0; i < clients_.size(); ++i) {
       if (is_running(clients_[i].node) && service_.reaches(i)) return Stage::restart_delay;
     }
+    for (std::size_t i = 0; i < booting_.size(); ++i) {
+      if (booting_[i] && clients_[i].node.host.powered()) return Stage::host_boot;
+    }
     return Stage::fault_duration;
   }
   const LockClient& holder = clients_[service_.locks.holding_client()];
