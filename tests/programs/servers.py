@@ -168,6 +168,25 @@ def own_crashes(session):
         session.check("little of it is fencing", second["stages_ns"].get("fencing", 0) < SECOND, str(second))
 
 
+def late_crashes(session):
+    def crashing(name, seconds, passes=True, **keys):
+        script = f"python3 -S key_server.py serve /data/keys sync & ((${{incarnation}} != 1)) || {{ sleep {seconds}; exit 1; }}; wait"
+        db = moving(run=["bash", "-c", script], fencing={"disk": "data"})
+        cut = {"do": "net.partition", "on": "a", "for": "2 s"}
+        written = drill(session, [cut], {"db": db}, topology=SHARED, **keys)
+        # The server also crashes in the run without faults, which therefore has no answer.
+        plan = run(session, name, written, 4 if passes else 1)["plan"]
+        session.check("the run with the fault has an answer", (plan["verdict"] == "pass") == passes)
+        return plan
+
+    (takeover,) = crashing("a fenced server crashes after a fault", 18)["application"]["takeovers"]
+    session.check("the takeover counts from the crash", takeover["began_ns"] > 18 * SECOND, str(takeover))
+    crashing("a takeover after the load does not count", 50, False, expectations=["takeovers >= 1"])
+    for seconds in [98, 100, 101]:
+        plan = crashing(f"the verifier waits after a crash at {seconds} s", seconds)
+        session.check("that is no stall", plan["application"]["stalls"] == [])
+
+
 def roles(session):
     def member(script):
         return shell(script + "; sleep 1000", role_lines={"leader": "^leads", "follower": "^follows"})
@@ -401,6 +420,7 @@ def bad_servers(session):
 if __name__ == "__main__":
     sys.exit(
         shop.main(
+            late_crashes,
             brief_recoveries,
             two_clients,
             own_crashes,

@@ -314,7 +314,7 @@ void read_bugs(const JsonAt& bugs, Drill& drill) {
                              mode->section().empty() ? mode->selector_text() : mode->section()),
                  {kBrokerMembers});
     }
-    if (drill.brokers.empty() && !drill.ha->owns_bug(*known))
+    if (!drill.moving_programs.empty() && !drill.ha->owns_bug(*known))
       bug.refuse("is a bug of the broker, and this drill has none; remove it", {kBrokerNames});
     drill.behaviour.bugs.push_back(bug.text());
   });

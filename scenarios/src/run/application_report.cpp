@@ -181,6 +181,14 @@ class ApplicationJudge {
     }
   }
 
+  // Returns true if a server of a drill without brokers was ready, and has had no time to return.
+  bool has_just_crashed(const std::string& name) const {
+    const auto latest_first = std::views::reverse(commands_.crashes);
+    const auto crash = std::ranges::find(latest_first, name, &ServerCrash::program);
+    return cluster_.drill.has_only_programs() && crash != latest_first.end() && crash->was_ready &&
+           cluster_.world.timeline().now_ns() < crash->at_ns + kApplicationPatience.count_ns();
+  }
+
   void judge_programs() {
     for (const CommandNode& each : commands_.all()) {
       report_.programs.push_back(each.summary);
@@ -193,6 +201,13 @@ class ApplicationJudge {
       if (each.spec.role != CommandRole::server || each.is_ready() || !each.spec.restarts ||
           each.is_lost())
         continue;
+      if (has_just_crashed(name)) {
+        doubt(DoubtKind::program, name,
+              fmt::format("{} crashed {}, most recently just before the end of the run: {}", name,
+                          reports::counted(each.summary.crashes, "time"), each.summary.last_crash),
+              "Read the output of --out.");
+        continue;
+      }
       const std::string cause = each.spec.moves ? cluster_.deployment->why_not_started() : "";
       const std::string text =
           fmt::format("{} did not get ready again{}: {}{}", name, final_power_loss_text(),

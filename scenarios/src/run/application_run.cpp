@@ -212,8 +212,12 @@ bool ApplicationRun::is_unsteady(std::int64_t calm_ns) const {
   });
 }
 
-// A host that is still booting has no network.
+// A host that is still booting has no network, and a server that has just crashed may return.
 bool ApplicationRun::can_verify() const {
+  if (cluster_.drill.has_only_programs() && !commands_.crashes.empty() && !are_servers_ready() &&
+      now_ns() < commands_.crashes.back().at_ns + kApplicationPatience.count_ns() &&
+      commands_.crashes.back().was_ready)
+    return false;
   return is_quiet() && std::ranges::all_of(commands_.all(), [this](const CommandNode& each) {
            return each.spec.role != CommandRole::verifier ||
                   cluster_.supervisor.has_booted(each.node.host);

@@ -30,16 +30,14 @@ std::int64_t last_key_ns(const reports::Facts& facts, std::int64_t until_ns) {
   return last_ns;
 }
 
-// Unless the mode knows the cause, a takeover begins with the first fault of the old host after
-// which no key came. Otherwise it begins with the program's own crash, or else with the last such
-// fault that is still active.
+// A takeover begins with the first fault of the old host after which no key came. Otherwise it
+// begins with the program's own crash, or else with the last such fault that is still active. A
+// mode may know better which fault it was.
 std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult& run,
                                const reports::BrokerLife& old, const reports::BrokerLife& next) {
   const std::string& program = cluster.drill.moving_programs.at(next.broker).name;
   const std::int64_t end_ns =
       old.exited_ns < 0 ? next.started_ns : std::min(old.exited_ns, next.started_ns);
-  if (const auto known_ns = cluster.deployment->failover_began_ns(run, program, next.serving_ns))
-    return std::min(*known_ns, end_ns);
   const std::int64_t silent_ns = last_key_ns(cluster.commands.facts, end_ns) - kLateKeyNs;
   std::int64_t first_felt_ns = INT64_MAX;
   std::int64_t last_active_ns = -1;
@@ -52,11 +50,15 @@ std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult&
     if (fault.ended_ns < 0 || fault.ended_ns >= end_ns)
       last_active_ns = std::max(last_active_ns, fault.began_ns);
   }
-  if (first_felt_ns <= end_ns) return first_felt_ns;
-  const bool has_crashed = std::ranges::any_of(
-      cluster.commands.crashes,
-      [&](const ServerCrash& each) { return each.program == program && each.at_ns == end_ns; });
-  return has_crashed || last_active_ns < 0 ? end_ns : last_active_ns;
+  const bool was_felt = first_felt_ns <= end_ns;
+  const auto ended_it = [&](const ServerCrash& each) {
+    return each.program == program && each.at_ns == end_ns;
+  };
+  if (!was_felt && std::ranges::any_of(cluster.commands.crashes, ended_it)) return end_ns;
+  if (const auto known_ns = cluster.deployment->failover_began_ns(run, program, next.serving_ns))
+    return std::min(*known_ns, end_ns);
+  if (was_felt) return first_felt_ns;
+  return last_active_ns < 0 ? end_ns : last_active_ns;
 }
 
 }  // namespace
@@ -67,13 +69,11 @@ std::vector<reports::ProgramTakeover> takeovers_of_programs(const Cluster& clust
   std::vector<reports::ProgramTakeover> takeovers;
   std::map<std::size_t, const reports::BrokerLife*> served;  // The latest one of each program.
   for (const reports::BrokerLife& life : cluster.events.way_back().lives) {
-    if (life.serving_ns < 0 || life.serving_ns > cluster.commands.power_lost_ns.value_or(INT64_MAX))
-      continue;
+    if (life.serving_ns < 0 || life.serving_ns >= until_ns) continue;
     const reports::BrokerLife* const old = std::exchange(served[life.broker], &life);
     if (old == nullptr) continue;
     const std::string& name = cluster.drill.moving_programs.at(life.broker).name;
     const std::int64_t began_ns = begin_of_takeover(cluster, run, *old, life);
-    if (began_ns >= until_ns) continue;
     reports::StageTimeline timeline =
         cluster.deployment->failover_timeline(run, began_ns, life.serving_ns);
     // A mode that knows no fault begins its timeline when it has noticed the failure.

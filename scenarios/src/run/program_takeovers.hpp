@@ -5,7 +5,7 @@
 
 namespace drydock::scenarios {
 
-// Returns those that began before `until_ns`. `run` has its faults and what the mode has recorded.
+// Returns those that ended before `until_ns`. `run` has its faults and what the mode has recorded.
 std::vector<reports::ProgramTakeover> takeovers_of_programs(const Cluster& cluster,
                                                             const reports::RunResult& run,
                                                             std::int64_t until_ns);
