@@ -156,7 +156,8 @@ def metrics_with_their_source(session):
         if {need for need in needs.split(", ") if need and not need.startswith("probe")} <= has
         and "PLACE" not in name
         and owner != "broker group (optional)"
-        and source not in ("backlogs", "read commands", "pages read", "keys", "programs", "facts", "assertions")
+        and source
+        not in ("backlogs", "read commands", "pages read", "keys", "programs", "facts", "assertions")
     ]
     judged = Judged(session, fed)
     session.check(

@@ -85,7 +85,8 @@ def alone(session):
 
 
 def late_stop(session):
-    gate = "python3 -S key_server.py serve /tmp/keys sync & ((${incarnation} == 1)) || { sleep SECONDS; kill -9 $!; sleep 1000; }; wait"
+    gate = "python3 -S key_server.py serve /tmp/keys sync & ((${incarnation} == 1)) && wait; "
+    gate += "sleep SECONDS; kill -9 $!; sleep 1000"
     for seconds in [13, 15]:
         stopping = server(run=["bash", "-c", gate.replace("SECONDS", str(seconds))])
         reader = shell("cat /tmp/keys", role="verifier", host="db", facts={"stored": "(.+)"})
@@ -103,7 +104,8 @@ def brief_recoveries(session):
         # It crashes only while it gets writes.
         script = (
             serve
-            + f"while size=$(stat -c %s /tmp/keys); sleep {seconds}; [ $size = $(stat -c %s /tmp/keys) ]; do :; done; exit 1"
+            + f"while size=$(stat -c %s /tmp/keys); sleep {seconds}; "
+            + "[ $size = $(stat -c %s /tmp/keys) ]; do :; done; exit 1"
         )
         name = drill(session, [POWER_LOSS], {"db": server(run=["bash", "-c", script]), "reader": reader})
         plan = run(session, f"a server that crashes every {seconds} s is no pass", name, 4)["plan"]
@@ -137,11 +139,16 @@ def two_clients(session):
     )
 
 
+def crashing_script(incarnation, seconds):
+    crash = f"((${{incarnation}} != {incarnation})) || {{ sleep {seconds}; exit 1; }}"
+    return f"python3 -S key_server.py serve /data/keys sync & {crash}; wait"
+
+
 def own_crashes(session):
-    script = "python3 -S key_server.py serve /data/keys sync & ((${incarnation} != 2)) || { sleep 5; exit 1; }; wait"
+    script = crashing_script(2, 5)
     kill = {"do": "process.kill", "on": "db"}
     harmless = [{"do": "net.delay", "on": "a", "latency": "5 ms", "for": "20 s"}]
-    late = "python3 -S key_server.py serve /data/keys sync & ((${incarnation} != 1)) || { sleep 15; exit 1; }; wait"
+    late = crashing_script(1, 15)
     section = {"shared_fs": {"disk": "data"}, "run": ["bash", "-c", late]}
     name = drill(session, harmless, {"db": moving(**section)}, topology=SHARED)
     (takeover,) = run(session, "a crash without a cause fails the control", name, 4)["plan"]["application"][
@@ -170,7 +177,7 @@ def own_crashes(session):
 
 def late_crashes(session):
     def crashing(name, seconds, passes=True, **keys):
-        script = f"python3 -S key_server.py serve /data/keys sync & ((${{incarnation}} != 1)) || {{ sleep {seconds}; exit 1; }}; wait"
+        script = crashing_script(1, seconds)
         db = moving(run=["bash", "-c", script], fencing={"disk": "data"})
         cut = {"do": "net.partition", "on": "a", "for": "2 s"}
         written = drill(session, [cut], {"db": db}, topology=SHARED, **keys)
@@ -182,7 +189,7 @@ def late_crashes(session):
     (takeover,) = crashing("a fenced server crashes after a fault", 18)["application"]["takeovers"]
     session.check("the takeover counts from the crash", takeover["began_ns"] > 18 * SECOND, str(takeover))
     crashing("a takeover after the load does not count", 50, False, expectations=["takeovers >= 1"])
-    for seconds in [98, 100, 101]:
+    for seconds in [98, 99, 100]:
         plan = crashing(f"the verifier waits after a crash at {seconds} s", seconds)
         session.check("that is no stall", plan["application"]["stalls"] == [])
 
