@@ -176,6 +176,13 @@ def own_crashes(session):
 
 
 def late_crashes(session):
+    loop = (
+        "python3 -S key_server.py serve /data/keys sync & ((${incarnation} == 1)) && wait; sleep 25; exit 1"
+    )
+    section = {"pod": {"volume": "data"}, "run": ["bash", "-c", loop]}
+    plan = moved(session, "a pod keeps crashing", section, [{"do": "process.kill", "on": "db"}], 4)["plan"]
+    session.check("the doubt names it", ("incomplete", "the crashes of db") in doubts_of(plan))
+
     def crashing(name, seconds, passes=True, **keys):
         script = crashing_script(1, seconds)
         db = moving(run=["bash", "-c", script], fencing={"disk": "data"})

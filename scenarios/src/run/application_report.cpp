@@ -248,7 +248,8 @@ class ApplicationJudge {
   void doubt_brief_recovery(const reports::FaultSpan& span) {
     std::map<std::string, int> crashes;
     for (const ServerCrash& crash : commands_.crashes) {
-      if (!crash.was_ready || crash.launched_ns < span.over_ns || ++crashes[crash.program] != 2)
+      if (!crash.was_ready || crash.launched_ns < span.first_ns || crash.at_ns < span.over_ns ||
+          ++crashes[crash.program] != 2)
         continue;
       doubt_recovery("the crashes of " + crash.program,
                      fmt::format("{} keeps crashing although the faults have ended: {}",

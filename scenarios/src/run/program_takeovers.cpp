@@ -6,6 +6,9 @@ namespace {
 // A key that comes this soon after a fault can be about a write from before it.
 constexpr std::int64_t kLateKeyNs = Duration::s(1).count_ns();
 
+// The modes look at their programs at this interval, so they see a crash that much later.
+constexpr std::int64_t kModeStepNs = Duration::ms(100).count_ns();
+
 // Returns true if the fault hit that host, one of its processes, or its links.
 bool concerns_host(const Cluster& cluster, const reports::FaultFact& fault,
                    const std::string& program, const std::string& host) {
@@ -30,6 +33,12 @@ std::int64_t last_key_ns(const reports::Facts& facts, std::int64_t until_ns) {
   return last_ns;
 }
 
+bool crashed_at(const Cluster& cluster, const std::string& program, std::int64_t time_ns) {
+  return std::ranges::any_of(cluster.commands.crashes, [&](const ServerCrash& each) {
+    return each.program == program && each.at_ns == time_ns;
+  });
+}
+
 // A takeover begins with the first fault of the old host after which no key came. Otherwise it
 // begins with the program's own crash, or else with the last such fault that is still active. A
 // mode may know better which fault it was.
@@ -51,10 +60,7 @@ std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult&
       last_active_ns = std::max(last_active_ns, fault.began_ns);
   }
   const bool was_felt = first_felt_ns <= end_ns;
-  const auto ended_it = [&](const ServerCrash& each) {
-    return each.program == program && each.at_ns == end_ns;
-  };
-  if (!was_felt && std::ranges::any_of(cluster.commands.crashes, ended_it)) return end_ns;
+  if (!was_felt && crashed_at(cluster, program, end_ns)) return end_ns;
   if (const auto known_ns = cluster.deployment->failover_began_ns(run, program, next.serving_ns))
     return std::min(*known_ns, end_ns);
   if (was_felt) return first_felt_ns;
@@ -71,11 +77,16 @@ std::vector<reports::ProgramTakeover> takeovers_of_programs(const Cluster& clust
   for (const reports::BrokerLife& life : cluster.events.way_back().lives) {
     if (life.serving_ns < 0 || life.serving_ns >= until_ns) continue;
     const reports::BrokerLife* const old = std::exchange(served[life.broker], &life);
-    if (old == nullptr) continue;
+    const std::int64_t end_ns = life.exited_ns < 0 ? until_ns : std::min(life.exited_ns, until_ns);
+    if (old == nullptr || last_key_ns(cluster.commands.facts, end_ns) < life.serving_ns) continue;
     const std::string& name = cluster.drill.moving_programs.at(life.broker).name;
     const std::int64_t began_ns = begin_of_takeover(cluster, run, *old, life);
     reports::StageTimeline timeline =
         cluster.deployment->failover_timeline(run, began_ns, life.serving_ns);
+    if (crashed_at(cluster, name, began_ns) && !timeline.empty() &&
+        timeline.front().stage == reports::DetailedStage::fault_duration &&
+        timeline.front().until_ns <= began_ns + kModeStepNs)
+      timeline.front().stage = reports::DetailedStage::failure_detection;
     // A mode that knows no fault begins its timeline when it has noticed the failure.
     if (const auto noticed_ns = cluster.deployment->failover_began_ns(run, name, life.serving_ns))
       timeline.insert(timeline.begin(), {reports::DetailedStage::failure_detection, *noticed_ns});
