@@ -26,7 +26,7 @@ program_tests = {
     'stages', 'neighbours', 'copies', 'two_consumers', 'pipelines', 'aims'],
   'searches.py': ['search'],
   'server_examples.py': ['redis', 'postgresql', 'etcd', 'kafka', 'fenced_postgresql', 'real_disk'],
-  'servers.py': ['alone', 'late_stop', 'brief_recoveries', 'late_crashes', 'two_clients',
+  'servers.py': ['alone', 'late_stop', 'brief_recoveries', 'late_crashes', 'own_hangs', 'two_clients',
     'own_crashes', 'searched_moves', 'roles', 'fenced', 'kubernetes', 'shared_fs', 'stop_signals', 'bad_servers'],
   'services.py': ['spring_on_model', 'spring_on_jars', 'spring_with_postgres', 'go_client', 'go_consumers',
     'mqadmin'],

@@ -175,6 +175,24 @@ def own_crashes(session):
         session.check("little of it is fencing", second["stages_ns"].get("fencing", 0) < SECOND, str(second))
 
 
+def own_hangs(session):
+    # The second process replaces the first one on the port, and accepts no connection.
+    deaf = "import socket, time; s = socket.create_server((str(), 7000)); time.sleep(1000)"
+    script = "python3 -S key_server.py serve /data/keys sync & ((${incarnation} > 1)) && wait; "
+    script += f"sleep 12; kill -9 $!; sleep 0.1; python3 -Sc '{deaf}'"
+    probe = {"kind": "exec", "period": "2 s"}
+    for section in [{"fencing": {"disk": "data"}}, {"pod": {"volume": "data", "liveness_probe": probe}}]:
+        keys = section | {"run": ["bash", "-c", script], "ready": ANSWERS}
+        harmless = {"do": "net.delay", "on": "a", "latency": "1 ms", "for": "20 s"}
+        runs = moved(session, "a server hangs by itself", keys, [harmless], 4)
+        session.check("the run without faults says so", ("program", "db") in doubts_of(runs["no-faults"]))
+        for each in runs.values():
+            (takeover,) = each["application"]["takeovers"]
+            session.check(
+                "it counts from the hang", 11 * SECOND < takeover["began_ns"] < 17.5 * SECOND, str(takeover)
+            )
+
+
 def late_crashes(session):
     loop = (
         "python3 -S key_server.py serve /data/keys sync & ((${incarnation} == 1)) && wait; sleep 25; exit 1"
@@ -434,6 +452,7 @@ def bad_servers(session):
 if __name__ == "__main__":
     sys.exit(
         shop.main(
+            own_hangs,
             late_crashes,
             brief_recoveries,
             two_clients,

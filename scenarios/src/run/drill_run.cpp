@@ -374,8 +374,17 @@ reports::RunResult DrillRun::result() {
   run.disks = disks_.in_hold();
   run.application = application_report_;
   if (run.application) add_ledger(cluster_, judged_facts_, *run.application);
-  if (run.application && !cluster_.drill.moving_programs.empty())
-    run.application->takeovers = takeovers_of_programs(cluster_, run, times_.settle_ns);
+  if (run.application && !cluster_.drill.moving_programs.empty()) {
+    const auto& takeovers =
+        run.application->takeovers.emplace(takeovers_of_programs(cluster_, run, times_.settle_ns));
+    if (!takeovers.empty() && !run.fault_took_effect()) {
+      run.application->doubts.push_back(
+          {.kind = reports::DoubtKind::program,
+           .text = takeovers.front().program + " was stopped and started again without any fault",
+           .remedy = "Its readiness check has probably failed; read the output of --out.",
+           .expectation = takeovers.front().program});
+    }
+  }
   // A fault can replace a disk, and with it the counters.
   if (const auto total = run.faults.empty() ? world_.traffic() : std::nullopt;
       total && traffic_before_load_) {

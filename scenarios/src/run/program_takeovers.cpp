@@ -6,7 +6,7 @@ namespace {
 // A key that comes this soon after a fault can be about a write from before it.
 constexpr std::int64_t kLateKeyNs = Duration::s(1).count_ns();
 
-// The modes look at their programs at this interval, so they see a crash that much later.
+// The modes look at their programs at this interval, so they see a failure that much later.
 constexpr std::int64_t kModeStepNs = Duration::ms(100).count_ns();
 
 // Returns true if the fault hit that host, one of its processes, or its links.
@@ -40,14 +40,14 @@ bool crashed_at(const Cluster& cluster, const std::string& program, std::int64_t
 }
 
 // A takeover begins with the first fault of the old host after which no key came. Otherwise it
-// begins with the program's own crash, or else with the last such fault that is still active. A
-// mode may know better which fault it was.
+// begins with the program's own crash, or with its last key if it hung, or else with the last such
+// fault that is still active. A mode may know better which fault it was.
 std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult& run,
                                const reports::BrokerLife& old, const reports::BrokerLife& next) {
   const std::string& program = cluster.drill.moving_programs.at(next.broker).name;
   const std::int64_t end_ns =
       old.exited_ns < 0 ? next.started_ns : std::min(old.exited_ns, next.started_ns);
-  const std::int64_t silent_ns = last_key_ns(cluster.commands.facts, end_ns) - kLateKeyNs;
+  const std::int64_t key_ns = last_key_ns(cluster.commands.facts, end_ns);
   std::int64_t first_felt_ns = INT64_MAX;
   std::int64_t last_active_ns = -1;
   for (const reports::FaultFact& fault : run.faults) {
@@ -55,12 +55,14 @@ std::int64_t begin_of_takeover(const Cluster& cluster, const reports::RunResult&
     if (!can_stop_it || fault.began_ns < old.serving_ns || fault.began_ns > end_ns ||
         !concerns_host(cluster, fault, program, old.host))
       continue;
-    if (fault.began_ns >= silent_ns) first_felt_ns = std::min(first_felt_ns, fault.began_ns);
+    if (fault.began_ns >= key_ns - kLateKeyNs)
+      first_felt_ns = std::min(first_felt_ns, fault.began_ns);
     if (fault.ended_ns < 0 || fault.ended_ns >= end_ns)
       last_active_ns = std::max(last_active_ns, fault.began_ns);
   }
   const bool was_felt = first_felt_ns <= end_ns;
   if (!was_felt && crashed_at(cluster, program, end_ns)) return end_ns;
+  if (!was_felt && key_ns >= old.serving_ns && key_ns + kLateKeyNs < end_ns) return key_ns;
   if (const auto known_ns = cluster.deployment->failover_began_ns(run, program, next.serving_ns))
     return std::min(*known_ns, end_ns);
   if (was_felt) return first_felt_ns;
@@ -83,8 +85,7 @@ std::vector<reports::ProgramTakeover> takeovers_of_programs(const Cluster& clust
     const std::int64_t began_ns = begin_of_takeover(cluster, run, *old, life);
     reports::StageTimeline timeline =
         cluster.deployment->failover_timeline(run, began_ns, life.serving_ns);
-    if (crashed_at(cluster, name, began_ns) && !timeline.empty() &&
-        timeline.front().stage == reports::DetailedStage::fault_duration &&
+    if (!timeline.empty() && timeline.front().stage == reports::DetailedStage::fault_duration &&
         timeline.front().until_ns <= began_ns + kModeStepNs)
       timeline.front().stage = reports::DetailedStage::failure_detection;
     // A mode that knows no fault begins its timeline when it has noticed the failure.
